@@ -9,7 +9,6 @@ from collections.abc import Iterator
 
 from clusterproof.checker.inputs.clusters.dumped_pods import unhealthy_nodes
 from clusterproof.checker.inputs.clusters.inputs import reads_dumped_state
-from clusterproof.checker.inputs.clusters.present.stand_ins import as_placed
 from clusterproof.checker.inputs.clusters.whole import WholeCluster
 from clusterproof.checker.recovery.plan import WorkloadGroup
 from clusterproof.checker.recovery.questions import LOSS
@@ -19,7 +18,7 @@ from clusterproof.limits import Limit, LimitKind
 from clusterproof.models.kubernetes import api
 from clusterproof.models.kubernetes.api.status import NOT_READY
 from clusterproof.models.kubernetes.decisions.node_lifecycle import ZoneState, compute_zone_state, zone_key
-from clusterproof.models.kubernetes.decisions.scheduler import is_constrained_by, may_run_on
+from clusterproof.models.kubernetes.decisions.scheduler import may_run_on
 from clusterproof.models.kubernetes.setup.initial.pod_pools import PodPool, pod_pools
 from clusterproof.wording import some_of
 
@@ -50,8 +49,7 @@ def _about_its_nodes(whole: WholeCluster, pool: PodPool) -> Iterator[str]:
     unhealthy = unhealthy_nodes(topology)
     if tolerated := [each.name for each in topology.nodes if each.name in unhealthy and may_run_on(pod.spec, each)]:
         yield f"run normally on the unhealthy nodes whose taints it tolerates ({some_of(tolerated)})"
-    others = (*dumped.staying, *(each.pods[0] for each in dumped.stand_ins.values() if each.ends))
-    if near := dict.fromkeys(each.workload[2] for each in others if is_constrained_by(pod, as_placed(each))):
+    if near := dict.fromkeys(each.workload[2] for each in dumped.unmodelled_near(pod)):
         yield f"be scheduled without regard to the pods of {some_of(near)}, although scheduling rules connect them"
     if _may_lose_its_priority(whole, pool):
         yield "have the priority of its running pods, although its template has no priorityClassName"
@@ -73,8 +71,7 @@ def _about_unknown_pods(whole: WholeCluster) -> Iterator[str]:
         yield "share the nodes only with the pods that could be listed. Allow listing the pods of all namespaces"
     if place := next((source for source, field, _ in (*status.damaged, *of_nodes.damaged) if "spec." in field), None):
         yield f"share the nodes only with what could be read of the other pods. A field at {place} could not be read"
-    running = {each.workload for each in (*status.pods, *of_nodes.pods)}
-    unread = (each for each in sorted(status.unread_workloads - running) if each[0] != "Pod")
+    unread = (each for each in whole.unseen_workloads if each[0] != "Pod")
     if others := dict.fromkeys(namespace for _, namespace, _ in unread):
         yield f"have no pods from the namespaces that -n leaves out ({some_of(others)}) on its nodes"
 

@@ -12,6 +12,7 @@ from clusterproof.checker.inputs.clusters.facts.dependencies.dependency import P
 from clusterproof.checker.inputs.clusters.facts.dependencies.peers import GuessedWait
 from clusterproof.checker.inputs.clusters.facts.scalers import scaled_to_zero
 from clusterproof.checker.inputs.clusters.invention_limits import GIVE_WORKERS
+from clusterproof.checker.inputs.clusters.node_choices import with_only_labels
 from clusterproof.checker.inputs.clusters.noticed_nodes import noticed_keys, notices_nodes
 from clusterproof.checker.inputs.clusters.parameters import SIZES
 from clusterproof.checker.inputs.clusters.whole import WholeCluster
@@ -169,13 +170,14 @@ def _other_labels(whole: WholeCluster, request: Request, group: WorkloadGroup) -
     """
     if request.settings.get(ROOM) != OWN:
         return
-    kept = {key for node in group.inputs.topology.nodes for key in node.labels}
+    kept = frozenset(key for node in group.inputs.topology.nodes for key in node.labels)
     specs = [spec for spec, _ in pod_counts(group.inputs.applied[0])]
-    keys_of_rules = {key for spec in specs for key in topology_keys_of(spec)}
-    for node in whole.inputs.topology.nodes:
-        bare = attrs.evolve(node, labels={key: value for key, value in node.labels.items() if key in kept})
-        lost = node.labels.keys() - kept
-        if lost & keys_of_rules or any(may_run_on(spec, node) != may_run_on(spec, bare) for spec in specs):
+    lost_keys = {key for spec in specs for key in topology_keys_of(spec)} - kept
+    choices = whole.node_choices
+    differing = {name for spec in specs for name in choices.allowing(spec) ^ choices.allowing(spec, kept)}
+    for node in whole.inputs.topology.nodes if lost_keys or differing else ():
+        bare = with_only_labels(node, kept)
+        if lost_keys & node.labels.keys() or any(may_run_on(spec, node) != may_run_on(spec, bare) for spec in specs):
             limit = Limit(LimitKind.UNMODELLED_INPUT, listed(group.workloads), f"some labels of node {node.name}")
             yield Simplification(cover=Cover.NOTHING, limit=limit, rows=group.workloads)
             return
@@ -183,8 +185,10 @@ def _other_labels(whole: WholeCluster, request: Request, group: WorkloadGroup) -
 
 def _nodes_under_load(whole: WholeCluster, group: WorkloadGroup) -> Iterator[Simplification]:
     """Assumed nodes grow with the largest size of a workload, but only in the runs of its own group."""
+    if not whole.sizes or whole.has_given_nodes(whole.request) or not noticed_keys(group.inputs, whole.inputs.topology):
+        return
     others = [name for name in whole.sizes if name not in group.sizes and name not in group.workloads]
-    if not others or whole.has_given_nodes(whole.request) or not noticed_keys(group.inputs, whole.inputs.topology):
+    if not others:
         return
     try:
         is_noticed = notices_nodes(group.inputs, whole.at_largest_size(others, whole.request).topology)
@@ -199,7 +203,7 @@ def _spare_workers(whole: WholeCluster, request: Request, group: WorkloadGroup) 
     """The search has a spare worker in each zone and pool."""
     workers = len(workers_of(group.inputs.topology.nodes))
     starts = tuple(each.start for each in group.questions if each.effects.may_need_a_spare_worker)
-    if workers <= FEWEST_WORKERS or not starts:
+    if workers <= FEWEST_WORKERS or not starts or whole.request.nodes:  # described nodes get no spares
         return
     fewer = len(workers_of(_topology_with(whole, request, SPARE_WORKERS).nodes))
     for row in group.workloads if fewer < workers else ():

@@ -7,7 +7,7 @@ import attrs
 from clusterproof.checker.inputs.clusters.inputs import Inputs, modelled
 from clusterproof.checker.inputs.clusters.settings import BY_KEY, SCHEDULERS, STARTS
 from clusterproof.checker.inputs.clusters.traffic import traffic_of
-from clusterproof.checker.inputs.clusters.user_actions import IMMORTAL_NAMESPACES, user_actions
+from clusterproof.checker.inputs.clusters.user_actions import IMMORTAL_NAMESPACES, Names, user_actions
 from clusterproof.checker.inputs.targets.check_file_keys import KEYS
 from clusterproof.checker.inputs.targets.errors import UsageError, unknown
 from clusterproof.checker.inputs.targets.release import Release
@@ -50,8 +50,11 @@ def refuse_unknown_settings(request: Request) -> None:
         raise unknown("setting", key, BY_KEY, place, listed_by="clusterproof list")
 
 
-def cluster_scope(request: Request, inputs: Inputs) -> Scope:
-    """The scope that a request asks for. Raises UsageError for unknown names and values."""
+def cluster_scope(request: Request, inputs: Inputs, names: Names | None = None) -> Scope:
+    """The scope that a request asks for. Raises UsageError for unknown names and values.
+
+    names: the `object_names` of the inputs, if they are known.
+    """
     faults: dict[str, FaultBudget] = {}
     for name, choice in request.faults.items():
         if name not in FAULTS:
@@ -60,7 +63,7 @@ def cluster_scope(request: Request, inputs: Inputs) -> Scope:
             raise UsageError.at(request.place("faults", name), f"{name} never heals; leave heals out")
         faults[name] = FaultBudget(budget=choice.in_language, heals=choice.heals)
     flags = {flag: request.choice(flag, "true", "false") == "true" for flag in DRAIN_FLAGS}
-    allowed = user_actions(request.actions, _object_names(inputs), **flags)
+    allowed = user_actions(request.actions, names or object_names(inputs), **flags)
     if upgrades := upgrades_of(request):
         allowed["actions"]["drain"] = allowed["actions"].get("drain", 0) + upgrades
         allowed["user_actions"] = attrs.evolve(allowed["user_actions"], upgrades=True)
@@ -114,7 +117,7 @@ def _may_replace_twice(request: Request) -> bool:
     return request.release > Release.V0_1 and (lost or replacing > 1)
 
 
-def _object_names(inputs: Inputs) -> dict[str, list[str]]:
+def object_names(inputs: Inputs) -> dict[str, list[str]]:
     """The names that commands accept, by kind. Pods are missing because their names are not known in advance."""
     nodes = inputs.topology.nodes
     return {

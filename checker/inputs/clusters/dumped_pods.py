@@ -8,6 +8,7 @@ from __future__ import annotations
 
 from collections import Counter
 from collections.abc import Iterable, Iterator, Mapping, Sequence
+from functools import cached_property
 
 import attrs
 
@@ -16,7 +17,7 @@ from clusterproof.checker.inputs.clusters.present.health import is_overdue
 from clusterproof.checker.inputs.clusters.present.owners import listed_pods, own_and_other_pods
 from clusterproof.checker.inputs.clusters.present.reading import read_present
 from clusterproof.checker.inputs.clusters.present.record import Present
-from clusterproof.checker.inputs.clusters.present.stand_ins import StandIn
+from clusterproof.checker.inputs.clusters.present.stand_ins import StandIn, as_placed
 from clusterproof.checker.inputs.targets.release import Release
 from clusterproof.data_classes import frozen
 from clusterproof.groups import grouped
@@ -24,7 +25,9 @@ from clusterproof.models.kubernetes import api
 from clusterproof.models.kubernetes.api.refs import Ref
 from clusterproof.models.kubernetes.api.status import PodStatus
 from clusterproof.models.kubernetes.api.topology import OtherPod
+from clusterproof.models.kubernetes.decisions.related_pods import RuleIndex
 from clusterproof.models.kubernetes.decisions.scheduling.node_resources_fit import CONTROL_PLANE_REQUESTS
+from clusterproof.models.kubernetes.decisions.scheduling.snapshot import PlacedPod
 from clusterproof.models.kubernetes.explain.catalogue.more_nodes import room_taken_by, size_with
 from clusterproof.models.kubernetes.setup.constants.admitted_pods import with_admitted_pods
 from clusterproof.models.kubernetes.setup.workloads import (
@@ -54,6 +57,18 @@ class DumpedPods:
     def lasting(self) -> list[StandIn]:
         """The stand-ins that a model has. The pods of Jobs end, so they block nothing."""
         return [each for each in self.stand_ins.values() if not each.ends]
+
+    def unmodelled_near(self, pod: PlacedPod) -> list[PodStatus]:
+        """The pods that no model has, but that the scheduling rules connect to another."""
+        return [self._unmodelled[position] for position in self._rules.constraining([pod])]
+
+    @cached_property
+    def _unmodelled(self) -> list[PodStatus]:
+        return [*self.staying, *(each.pods[0] for each in self.stand_ins.values() if each.ends)]
+
+    @cached_property
+    def _rules(self) -> RuleIndex:
+        return RuleIndex([[as_placed(each)] for each in self._unmodelled])
 
 
 def dumped_pods(manifests: api.Manifests, topology: api.Topology, release: Release) -> DumpedPods:

@@ -12,8 +12,6 @@ from clusterproof.checker.inputs.clusters.cluster_facts import cluster_facts, sc
 from clusterproof.checker.inputs.clusters.cluster_scope import refuse_unknown_settings
 from clusterproof.checker.inputs.clusters.inputs import (
     Inputs,
-    file_warnings,
-    not_modelled,
     read_inputs,
 )
 from clusterproof.checker.inputs.clusters.own_components import own_components_of
@@ -384,8 +382,8 @@ class CheckedCluster:
             facts=cluster_facts(self.inputs, self.scope, start, groups),
             named=tuple(dict.fromkeys(map(dashed, self.request.properties))),
             is_cluster=True,
-            file_warnings=(*file_warnings(self.inputs), *_refusal_warnings(system)),
-            warnings=not_modelled(self.inputs),
+            file_warnings=(*self.whole.file_warnings, *_refusal_warnings(system)),
+            warnings=self.whole.not_modelled,
             applied=self.inputs.applied,
             topology=self.inputs.topology,
         )

@@ -15,7 +15,7 @@ from clusterproof.checker.inputs.clusters.autoscaled import (
     fixed_size,
     with_replicas,
 )
-from clusterproof.checker.inputs.clusters.cluster_scope import cluster_scope, loses_a_zone
+from clusterproof.checker.inputs.clusters.cluster_scope import cluster_scope, loses_a_zone, object_names
 from clusterproof.checker.inputs.clusters.comparison.first_state import Comparison
 from clusterproof.checker.inputs.clusters.dumped_pods import DumpedPods, with_other_pods
 from clusterproof.checker.inputs.clusters.facts.dependencies.checks import with_dependencies
@@ -24,7 +24,8 @@ from clusterproof.checker.inputs.clusters.facts.dependencies.modelled import wit
 from clusterproof.checker.inputs.clusters.facts.proofs import CheckedFacts
 from clusterproof.checker.inputs.clusters.facts.scalers import with_first_pods, with_minimum_of_keda
 from clusterproof.checker.inputs.clusters.facts.targets import CheckedTargets, targets_of_check
-from clusterproof.checker.inputs.clusters.inputs import Inputs, reads_dumped_state
+from clusterproof.checker.inputs.clusters.inputs import Inputs, file_warnings, not_modelled, reads_dumped_state
+from clusterproof.checker.inputs.clusters.node_choices import NodeChoices
 from clusterproof.checker.inputs.clusters.noticed_nodes import notices_nodes
 from clusterproof.checker.inputs.clusters.own_components import with_own_actions
 from clusterproof.checker.inputs.clusters.own_nodes import few_of_each_kind, own_nodes, with_labels_of
@@ -36,6 +37,7 @@ from clusterproof.checker.inputs.clusters.quotas_in_events import with_quotas_fo
 from clusterproof.checker.inputs.clusters.running_cluster import RunningCluster
 from clusterproof.checker.inputs.clusters.settings import SCHEDULERS
 from clusterproof.checker.inputs.clusters.shared_servers import with_shared_servers
+from clusterproof.checker.inputs.clusters.user_actions import Names
 from clusterproof.checker.inputs.targets.builtins import with_manifests
 from clusterproof.checker.inputs.targets.errors import UsageError, unknown
 from clusterproof.checker.inputs.targets.object_names import objects_called
@@ -60,7 +62,6 @@ from clusterproof.models.kubernetes.explain.catalogue.more_nodes import with_cop
 from clusterproof.models.kubernetes.manifests.limits import MAX_NODES
 from clusterproof.models.kubernetes.setup.initial.groups import (
     names_in,
-    restricted,
     restricted_actions,
 )
 from clusterproof.models.kubernetes.setup.workloads import full_name
@@ -153,6 +154,31 @@ class WholeCluster:
         """What the fixes of its counterexamples need to know."""
         return targets_of_check(self.inputs, self.request)
 
+    @cached_property
+    def file_warnings(self) -> tuple[str, ...]:
+        """The notes on its files, which are the same for every group."""
+        return file_warnings(self.inputs)
+
+    @cached_property
+    def not_modelled(self) -> tuple[str, ...]:
+        """The parts of its files that no group models."""
+        return not_modelled(self.inputs)
+
+    @cached_property
+    def node_choices(self) -> NodeChoices:
+        """Which of its nodes the rules of a pod allow."""
+        return NodeChoices(self.inputs.topology.nodes)
+
+    @cached_property
+    def unseen_workloads(self) -> list[tuple[str, str, str]]:
+        """The workloads that were not read, and of which no pod is listed either."""
+        status, of_nodes = self.inputs.applied[0].status, self.inputs.topology.status
+        return sorted(status.unread_workloads - {each.workload for each in (*status.pods, *of_nodes.pods)})
+
+    @cached_property
+    def _object_names(self) -> Names:
+        return object_names(self.inputs)
+
     def inputs_for(self, request: Request) -> Inputs:
         """The objects and the nodes of the group that a request names. Raises UsageError for an unknown object."""
         if missing := set(request.group) - self.names:
@@ -172,7 +198,7 @@ class WholeCluster:
             request, settings={k: v for k, v in request.settings.items() if k not in (ROOM, PLACEMENT, NEW_NODES)}
         )
         if request.choice(ROOM, SHARED, OWN) == OWN:
-            inputs = _with_new_nodes(_restricted(self.inputs_for(plain), request.group or self.names), request)
+            inputs = _with_new_nodes(self.inputs_for(plain).restricted(request.group or self.names), request)
             topology = own_nodes(inputs.topology, inputs.applied[0], self.dumped, keeps_all=_keeps_all_nodes(request))
             if loses_a_zone(request):
                 topology = with_labels_of(inputs.topology, topology)
@@ -185,16 +211,16 @@ class WholeCluster:
 
     def _part(self, request: Request) -> Inputs:
         if request.group and not self._has_own_nodes(request):
-            return _restricted(self.inputs_for(attrs.evolve(request, group=(), faults={})), request.group)
+            return self.inputs_for(attrs.evolve(request, group=(), faults={})).restricted(request.group)
         if not request.is_on(RECOVERY):
             return self.inputs
         if not request.group:
             return self._with_preset(_at_size(self.described, request), request)
         if request.is_on(OWN_NODES, default=True):
-            own = self._with_preset(_at_size(_restricted(self.described, request.group), request), request)
+            own = self._with_preset(_at_size(self.described.restricted(request.group), request), request)
             if request.release < Release.V0_6 or not notices_nodes(own, self._around(request).topology):
                 return own
-        inputs = _at_size(_restricted(self._around(request), request.group), request)
+        inputs = _at_size(self._around(request).restricted(request.group), request)
         if _keeps_all_nodes(request):
             return inputs
         return attrs.evolve(inputs, topology=few_of_each_kind(inputs.topology, inputs.applied[0]))
@@ -221,8 +247,8 @@ class WholeCluster:
     def scope_for(self, request: Request) -> Scope:
         """The faults and the actions of a request, as far as they are about its group. Raises UsageError."""
         inputs = self.inputs_for(request)
-        known = inputs if self._has_own_nodes(request) else self.inputs
-        scope = with_own_actions(cluster_scope(with_manifests(request), known), self.own)
+        known, names = (inputs, None) if self._has_own_nodes(request) else (self.inputs, self._object_names)
+        scope = with_own_actions(cluster_scope(with_manifests(request), known, names), self.own)
         if not request.group:
             return scope
         return attrs.evolve(scope, user_actions=restricted_actions(scope.user_actions, inputs.applied))
@@ -258,8 +284,3 @@ def _at_size(inputs: Inputs, request: Request) -> Inputs:
     if size := fixed_size(request):
         return attrs.evolve(inputs, applied=tuple(at_fixed_size(e, size, request.release) for e in inputs.applied))
     return inputs
-
-
-def _restricted(inputs: Inputs, objects: Collection[str]) -> Inputs:
-    kept = frozenset(objects)
-    return attrs.evolve(inputs, applied=tuple(restricted(each, kept) for each in inputs.applied))

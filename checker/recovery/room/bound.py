@@ -103,8 +103,7 @@ def may_need_its_node(load: Load, pods: Pods) -> bool:
 
 
 def _anywhere(load: Load, pods: Pods, event: Effects) -> Situation:
-    loose = Counter({each: each.count for each in load.movable})
-    return Situation(load.empty, loose, _ANY_WORKER if event.takes_a_worker else "", pods.parts)
+    return Situation(load.empty, load.at_rest, _ANY_WORKER if event.takes_a_worker else "", pods.parts)
 
 
 def _from_the_dump(load: Load, pods: Pods, event: Effects) -> Iterator[Situation]:
@@ -135,9 +134,9 @@ def _full_parts(load: Load, pods: Pods, event: Effects, now: Situation, further:
     """If the other filters allow any node of a part, they allow all but the struck one and one for each rival pod."""
     rivals = [load.pods[name] for name in pods.rivals if name in load.pods]
     closed = sum(each.at_rest for each in rivals)
-    loose = Counter(now.loose)
+    more = 0
     if not pods.is_daemon_set:  # its other pods are on other nodes
-        loose[pods] += further - 1
+        more = max(further - 1, -now.loose[pods])  # it must not take away pods of others with the same size
         closed += further - 1 if pods in rivals else 0
     for part in filter(None, now.parts):
         nodes = [n for n in part if n != now.struck]
@@ -146,6 +145,9 @@ def _full_parts(load: Load, pods: Pods, event: Effects, now: Situation, further:
             nodes, left = [*part], 1
             if event.absence is Absence.FOR_A_WHILE and now.struck == _ANY_WORKER:
                 copies = 2  # its old pods are still terminating
-        others = [(each.requests, copies * number) for each, number in loose.items() if each.may_be_on(nodes)]
+        sizes = load.sizes_on(nodes, now.loose)
+        if pods.may_be_on(nodes):
+            sizes[pods.size] += more
+        others = [(dict(size), copies * number) for size, number in sizes.items()]
         if may_fill([now.free[n] for n in nodes], left, pods.requests, others):
             yield part

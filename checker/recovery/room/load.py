@@ -3,18 +3,21 @@
 from __future__ import annotations
 
 from collections import Counter
-from collections.abc import Iterable, Mapping
+from collections.abc import Iterable, Mapping, Sequence
 from functools import cached_property
 
 import attrs
 
 from clusterproof.checker.inputs.clusters.assumed_capacity import UNLIMITED_UNLESS_STATED
-from clusterproof.checker.recovery.room.pods import Pods
+from clusterproof.checker.recovery.room.pods import Pods, Size
 from clusterproof.data_classes import frozen
+from clusterproof.groups import grouped
+from clusterproof.models.kubernetes.api.refs import Ref
 from clusterproof.models.kubernetes.components.effects import Effects
 from clusterproof.models.kubernetes.decisions.preemption import NEVER
 from clusterproof.models.kubernetes.decisions.scheduling.filling import Amounts
 from clusterproof.models.kubernetes.decisions.scheduling.node_resources_fit import capacity_of
+from clusterproof.models.kubernetes.decisions.scheduling.requests import sum_requests
 from clusterproof.models.kubernetes.state.scope import ClusterScope
 
 Free = dict[str, Counter[str]]
@@ -28,6 +31,7 @@ class Load:
     scope: ClusterScope
     pods: Mapping[str, Pods]
     """By workload."""
+    _sizes: dict[tuple[str, ...], Counter[Size]] = attrs.field(init=False, factory=dict)
 
     @cached_property
     def daemon_sets(self) -> list[Pods]:
@@ -38,6 +42,29 @@ class Load:
     def movable(self) -> list[Pods]:
         """The other workloads that may take any room."""
         return [each for each in self.pods.values() if not each.is_daemon_set and (each.nodes or each.placed)]
+
+    @cached_property
+    def at_rest(self) -> Counter[Pods]:
+        """The number of pods of each of these."""
+        return Counter({each: each.count for each in self.movable})
+
+    def sizes_on(self, nodes: Sequence[str], pods: Counter[Pods]) -> Counter[Size]:
+        """How many of some pods may be on some nodes, by size. Each group asks this about all pods `at_rest`."""
+        known = self._sizes if pods is self.at_rest else {}
+        if (key := tuple(nodes)) not in known:
+            found = Counter[Size]()
+            for each, number in pods.items():
+                if each.may_be_on(nodes):
+                    found[each.size] += number
+            known[key] = found
+        return known[key].copy()
+
+    @cached_property
+    def unknown_owners(self) -> list[str]:
+        """The lasting workloads that a drain evicts, and that no manifest describes."""
+        stand_ins = [name for name, each in self.pods.items() if each.is_stand_in and not each.ends]
+        staying = (pod for node in self.scope.nodes.values() for pod in node.other_pods if not pod.is_static)
+        return [*stand_ins, *(each.workload for each in staying if Ref.named(each.workload).kind == "Pod")]
 
     @cached_property
     def has_dump(self) -> bool:
@@ -115,9 +142,13 @@ class Load:
     def is_ample(self) -> bool:
         """Whether each node holds all pods that may go there, even twice."""
         free = self.without(())
-        for each in self.pods.values():
-            for n in each.nodes | each.homes:
-                take(free[n], each.requests, times=1 if each.is_daemon_set else 2 * each.count)
+        for nodes, alike in grouped((each.nodes | each.homes, each) for each in self.pods.values()).items():
+            total = sum_requests(
+                {name: amount * (1 if each.is_daemon_set else 2 * each.count) for name, amount in each.requests.items()}
+                for each in alike
+            )
+            for n in nodes:
+                take(free[n], total)
         return not any(each.is_too_large for each in self.pods.values()) and all(
             min(each.values(), default=0) >= 0 for each in free.values()
         )
@@ -126,7 +157,7 @@ class Load:
         """The same with at least so many pods of some workloads."""
         named = (self.pods[name] for name in counts if name in self.pods)
         more = {each.name: attrs.evolve(each, count=max(each.count, counts[each.name])) for each in named}
-        return attrs.evolve(self, pods={**self.pods, **more})
+        return attrs.evolve(self, pods={**self.pods, **more}) if more else self
 
     def with_surge_of(self, pods: Pods) -> Load:
         """The same while each pod of a workload exists twice."""

@@ -9,6 +9,7 @@ from typing import NamedTuple
 
 from clusterproof.checker.inputs.clusters.autoscaled import Sizes
 from clusterproof.checker.inputs.clusters.dumped_pods import DumpedPods
+from clusterproof.checker.inputs.clusters.node_choices import NodeChoices
 from clusterproof.checker.recovery.questions import JOB_KINDS
 from clusterproof.data_classes import frozen
 from clusterproof.deadlines import stop_if_overdue
@@ -18,22 +19,26 @@ from clusterproof.models.kubernetes.api.jobs import CronJob, Job
 from clusterproof.models.kubernetes.api.refs import Ref
 from clusterproof.models.kubernetes.api.topology import HOSTNAME, ZONE
 from clusterproof.models.kubernetes.decisions import percent, scheduler
+from clusterproof.models.kubernetes.decisions.related_pods import constraining
 from clusterproof.models.kubernetes.decisions.scheduling.filling import Amounts
-from clusterproof.models.kubernetes.decisions.scheduling.node_ports import ports_conflict
-from clusterproof.models.kubernetes.decisions.scheduling.node_resources_fit import node_resources_fit
+from clusterproof.models.kubernetes.decisions.scheduling.node_resources_fit import (
+    STANDARD_RESOURCES,
+    node_resources_fit,
+)
 from clusterproof.models.kubernetes.decisions.scheduling.node_unschedulable import node_unschedulable
 from clusterproof.models.kubernetes.decisions.scheduling.pod_topology_spread import hard_constraints
 from clusterproof.models.kubernetes.decisions.scheduling.snapshot import NodeInfo, PlacedPod
 from clusterproof.models.kubernetes.recovery.equal_states import by_host_only
 from clusterproof.models.kubernetes.setup.constants.jobs import CRON_JOB_RUNS
-from clusterproof.models.kubernetes.setup.initial.pod_pools import PodPool, pod_pools
+from clusterproof.models.kubernetes.setup.initial.pod_pools import PodOwners, PodPool, pod_pools
 from clusterproof.models.kubernetes.setup.workloads import Workload, replicas_of, workloads_of
 from clusterproof.models.kubernetes.state.names import DaemonSetId, NodeId
 from clusterproof.models.kubernetes.state.scope import ClusterScope
-from clusterproof.models.kubernetes.state.storage_scope import VolumeScope
+from clusterproof.models.kubernetes.state.storage_scope import ClaimScope, VolumeScope
 from clusterproof.properties.excuses import is_meant_for
 
 Owner = Workload | Job | CronJob
+Size = frozenset[tuple[str, int]]
 
 
 class Update(NamedTuple):
@@ -87,6 +92,11 @@ class Pods:
     def pod(self) -> PlacedPod:
         """A new pod, as the scheduler sees it."""
         return self.pool.templates[0]
+
+    @cached_property
+    def size(self) -> Size:
+        """Its requests as a key."""
+        return frozenset(self.requests.items())
 
     @cached_property
     def kind(self) -> str:
@@ -155,18 +165,21 @@ class PodsReader:
         return [each for each in pod_pools(self.scope) if each.templates]
 
     @cached_property
-    def _with_rules(self) -> list[PodPool]:
-        """Only these can influence a pod that has no rule itself."""
-        return [each for each in self._pools if _has_rules(each.templates[0].spec)]
+    def _related(self) -> dict[str, list[PodPool]]:
+        found = zip(self._pools, constraining([each.templates[:1] for each in self._pools]), strict=True)
+        return {each.name: [self._pools[position] for position in others] for each, others in found}
+
+    @cached_property
+    def _claims(self) -> dict[str, list[ClaimScope]]:
+        owners = PodOwners(self._pools)
+        return grouped((name, each) for each in self.scope.claims.values() for name in owners.of(each.pods))
 
     def _pods(self, pool: PodPool, owner: Owner) -> Pods:
         stop_if_overdue()
         pod, dumped = pool.templates[0], self.dumped.of_workload.get(pool.name, ())
         requests = +pool.requests()
-        candidates = self._pools if _has_rules(pod.spec) else self._with_rules
-        related = [each for each in candidates if scheduler.is_constrained_by(pod, each.templates[0])]
+        related, claims = self._related[pool.name], self._claims.get(pool.name, ())
         rivals = (e for e in related if scheduler.is_constrained_by(by_host_only(pod), by_host_only(e.templates[0])))
-        claims = (each for each in self.scope.claims.values() if not set(each.pods).isdisjoint(pool.pods))
         volumes = tuple(self.scope.volumes[v] for v in dict.fromkeys(v for each in claims for v in each.volumes))
         nodes, stand_in = self._nodes(pool, owner, volumes), self.dumped.stand_ins.get(pool.name)
         running = (each for each in dumped if each.node and each.node not in self.unhealthy)
@@ -201,20 +214,30 @@ class PodsReader:
         )
 
     def _is_large_enough(self, n: NodeId, pod: PlacedPod) -> bool:
-        return not node_resources_fit(pod, NodeInfo(spec=self.scope.nodes[n]), ())
+        return not node_resources_fit(pod, self._healthy[n], ())
 
     def _nodes(self, pool: PodPool, owner: Owner, volumes: Sequence[VolumeScope]) -> list[NodeId]:
         """The nodes that its group's search, which knows no sizes, may choose."""
         pod = pool.templates[0]
-        healthy = {n: node for n, node in self.scope.nodes.items() if n not in self.unhealthy}
-        infos = {n: NodeInfo(spec=node, unschedulable=node.unschedulable) for n, node in healthy.items()}
-        nodes = [*healthy]
+        nodes = [*self._healthy]
         if isinstance(owner, api.DaemonSet):
             pods_on = self.scope.daemon_sets[DaemonSetId(Ref.named(pool.name).qualified_name)].pods
             return [n for n in nodes if pods_on.get(n)]
-        nodes = [n for n in nodes if not node_unschedulable(pod, infos[n], ())]
+        nodes = [n for n in nodes if not node_unschedulable(pod, self._healthy[n], ())]
         nodes = [n for n in nodes if not volumes or any(n in each.nodes for each in volumes)]
-        return [n for n in nodes if is_meant_for(pod.spec, healthy[n])]
+        if pod.spec.node_name or pod.requests.keys() - STANDARD_RESOURCES:  # then more than its rules choose a node
+            return [n for n in nodes if is_meant_for(pod.spec, self.scope.nodes[n])]
+        allowed = self._choices.allowing(pod.spec)
+        return [n for n in nodes if n in allowed]
+
+    @cached_property
+    def _healthy(self) -> dict[NodeId, NodeInfo]:
+        healthy = {n: node for n, node in self.scope.nodes.items() if n not in self.unhealthy}
+        return {n: NodeInfo(spec=node, unschedulable=node.unschedulable) for n, node in healthy.items()}
+
+    @cached_property
+    def _choices(self) -> NodeChoices:
+        return NodeChoices([*self.scope.nodes.values()])
 
     def _parts(
         self,
@@ -255,11 +278,6 @@ def reach_of(scope: ClusterScope, volume: VolumeScope, n: str) -> str:
 def tells_revisions_apart(spec: api.PodSpec) -> bool:
     """Whether a new pod may avoid old ones that it would not avoid if they were new. `related` does not show that."""
     return any(each.mismatch_label_keys for each in spec.required_pod_anti_affinity)
-
-
-def _has_rules(spec: api.PodSpec) -> bool:
-    terms = spec.required_pod_affinity or spec.required_pod_anti_affinity or hard_constraints(spec)
-    return bool(terms or ports_conflict(spec, spec))
 
 
 def _count(owner: Owner) -> int:

@@ -12,7 +12,6 @@ from clusterproof.checker.recovery.room.bound import Start, has_room, may_need_i
 from clusterproof.checker.recovery.room.settling import Room, Settlement, gets_new_pods
 from clusterproof.checker.recovery.simplifications import Cover, Simplification
 from clusterproof.limits import Limit, LimitKind
-from clusterproof.models.kubernetes.api.refs import Ref
 from clusterproof.wording import counted, listed, some_of
 
 _WHOLE_CLUSTER = (object(),)
@@ -89,9 +88,7 @@ def _of_the_event(room: Room, group: WorkloadGroup, question: Question, found: S
     for name in found.preempted:
         limit = Limit(LimitKind.NOT_PLAYED_BACK, name, "when its pods are preempted before a new node is ready")
         yield Simplification(cover=Cover.NOTHING, limit=limit, rows=tuple(group.needing([name])), questions=(question,))
-    others = [name for name, each in room.load.pods.items() if each.is_stand_in and not each.ends]
-    staying = (pod for node in room.load.scope.nodes.values() for pod in node.other_pods if not pod.is_static)
-    others += (each.workload for each in staying if Ref.named(each.workload).kind == "Pod")
+    others = room.load.unknown_owners
     own = (room.load.pods[name] for name in group.workloads if name in room.load.pods)
     may_wait = found.may_wait or found.lacking or any(may_need_its_node(room.load, each) for each in own)
     if question.effects.drains and others and may_wait:  # their owners may hold it up

@@ -56,6 +56,8 @@ class Room:
     growth: Growth | None = None
     """None if no pool can grow."""
     _bounds: dict[tuple[Pods, Effects, Start, str], bool] = attrs.field(init=False, factory=dict)
+    _shorts: dict[Start, list[Pods]] = attrs.field(init=False, factory=dict)
+    _evictors: dict[tuple[Question, Start], list[Pods]] = attrs.field(init=False, factory=dict)
 
     def settle(self, workloads: Collection[str], question: Question) -> Settlement:
         """The answer for the most placements, if possible on the present nodes."""
@@ -151,7 +153,9 @@ class Room:
         """The workloads that may lack room before any event."""
         crowded = (each for each in self.load.daemon_sets if self.load.cannot_start(each))
         waiting = (each for each in self.load.movable if each in self.waiting)
-        return [*crowded, *(each for each in waiting if not self._fits_at_rest(each, start))]
+        if start not in self._shorts:
+            self._shorts[start] = [*crowded, *(each for each in waiting if not self._fits_at_rest(each, start))]
+        return self._shorts[start]
 
     def _not_running(self, own: Collection[Pods], start: Start) -> Iterator[Pods]:
         """If not all pods fit, the order of their arrival decides which one waits."""
@@ -179,12 +183,17 @@ class Room:
         return all(own_excuse(scope, pods.pool, NodeId(n)) for n in sorted(pods.nodes | pods.homes))
 
     def _evicting(self, question: Question, start: Start) -> list[Pods]:
+        if (question, start) not in self._evictors:
+            self._evictors[question, start] = self._find_evicting(question, start)
+        return self._evictors[question, start]
+
+    def _find_evicting(self, question: Question, start: Start) -> list[Pods]:
         """The workloads of any group that may preempt. Their victims move, although the event has spared them.
 
         A pod also preempts one that its rules avoid, and then as many others as its requests need.
         """
         # With ample room, the only victims are the pods that a rule avoids, and these are in the preemptor's group.
-        if self.load.is_ample:
+        if self.load.is_ample or not self.load.preempting:
             return []
         event = question.effects
         found = [each for each in self._short(start) if each in self.load.preempting]

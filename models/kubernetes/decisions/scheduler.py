@@ -193,7 +193,10 @@ def depends_on_pods(pod: PlacedPod, nodes: Sequence[NodeSpec], others: Sequence[
 
 
 def is_constrained_by(pod: PlacedPod, other: PlacedPod) -> bool:
-    """Whether the other pod, on its node, can influence where this pod may run, apart from its resources."""
+    """Whether the other pod, on its node, can influence where this pod may run, apart from its resources.
+
+    `related_pods.py` has an index for each of these rules.
+    """
     terms = (*pod.spec.required_pod_affinity, *pod.spec.required_pod_anti_affinity)
     return (
         ports_conflict(pod.spec, other.spec)

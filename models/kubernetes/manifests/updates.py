@@ -118,6 +118,8 @@ def refuse_changed_fields(applied: Sequence[Manifests], version: str) -> None:
     applied: manifests that are applied one after the other.
     version: the Kubernetes version.
     """
+    if len(applied) <= 1:  # one version has each object once
+        return
     exists: dict[tuple[str, str, str, str], tuple[WrittenObject, Any]] = {}
     for manifests in applied:
         read = _read_objects(manifests)

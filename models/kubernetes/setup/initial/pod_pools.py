@@ -3,9 +3,10 @@
 from __future__ import annotations
 
 from collections import Counter
-from collections.abc import Sequence
+from collections.abc import Iterable, Sequence
 
 from clusterproof.data_classes import frozen
+from clusterproof.groups import grouped
 from clusterproof.models.kubernetes import api
 from clusterproof.models.kubernetes.api.refs import Ref
 from clusterproof.models.kubernetes.api.workloads import DEPLOYMENT_KINDS
@@ -40,6 +41,17 @@ class PodPool:
         return largest
 
 
+class PodOwners:
+    """Finds the workloads that may have some pods."""
+
+    def __init__(self, pools: Iterable[PodPool]) -> None:
+        self._names = grouped((p, each.name) for each in pools for p in each.pods)
+
+    def of(self, pods: Iterable[PodId]) -> frozenset[ObjectName]:
+        """Their names."""
+        return frozenset(name for p in pods for name in self._names.get(p, ()))
+
+
 def possible_specs(scope: ClusterScope) -> list[api.PodSpec]:
     """The specs that pods may have."""
     return [template.spec for each in pod_pools(scope) for template in each.templates]
@@ -64,7 +76,8 @@ def pod_pools(scope: ClusterScope) -> list[PodPool]:
         found[name] = (*pods, *job.pods), per_node + len(job.pods), [*made, *((p, j) for p in job.pods[:1])]
     for p in scope.bare_pods:
         found[f"Pod/{p}"] = (p,), 1, [(p, None)]
-    return [_pool(scope, name, *each) for name, each in found.items()]
+    scaled = {"/".join(each.target) for each in scope.autoscalers.values()}
+    return [_pool(scope, name, *each, is_scaled=name in scaled) for name, each in found.items()]
 
 
 def _on_one_node(scope: ClusterScope, kind: str, owner: str) -> int:
@@ -79,6 +92,8 @@ def _pool(
     pods: tuple[PodId, ...],
     on_one_node: int,
     made: Sequence[tuple[PodId, OwnerId | None]],
+    *,
+    is_scaled: bool,
 ) -> PodPool:
     """The pool of a workload. made: pairs of a pod and an owner that cover each possible template at least once."""
     templates = {(id(scope.template(p, owner)), owner): from_template(scope, p, owner) for p, owner in made}
@@ -87,15 +102,15 @@ def _pool(
         name=name,
         pods=pods,
         on_one_node=on_one_node,
-        at_rest=_at_rest(scope, name) or len(pods),
+        at_rest=_at_rest(scope, name, is_scaled=is_scaled) or len(pods),
         templates=tuple(templates.values()),
         config_maps=frozenset(f"ConfigMap/{m}" for m in read if scope.config_maps[m][0].source.file),
     )
 
 
-def _at_rest(scope: ClusterScope, name: ObjectName) -> int:
+def _at_rest(scope: ClusterScope, name: ObjectName, *, is_scaled: bool) -> int:
     """How many pods a Deployment has while none is replaced; 0 for other kinds, and for one that can be scaled."""
     ref = Ref.named(name)
-    if ref.kind not in DEPLOYMENT_KINDS or any("/".join(a.target) == name for a in scope.autoscalers.values()):
+    if ref.kind not in DEPLOYMENT_KINDS or is_scaled:
         return 0
     return max(manifest.replicas for manifest in scope.deployments[DeploymentId(ref.qualified_name)])

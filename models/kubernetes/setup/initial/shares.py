@@ -42,7 +42,8 @@ Shares = Mapping[ObjectName, Share]
 
 def shares_of_each_node(pools: Sequence[PodPool], scope: ClusterScope, fractions: Sequence[float]) -> Shares | None:
     """The largest shares that fit on every node together: empty if all pods fit, None if no shares do."""
-    sizes = [size for pool in pools for size in _node_sizes(pool, scope)]
+    specs = [template.spec for pool in pools for template in pool.templates]
+    sizes = [capacity_of(node) for node in scope.nodes.values() if any(may_run_on(spec, node) for spec in specs)]
     for fraction in fractions:
         limits = {pool.name: _limit(pool, pool.on_one_node, fraction) for pool in pools}
         used = _total_requests(pools, limits)
