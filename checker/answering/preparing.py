@@ -35,10 +35,12 @@ def prepare_subject(
     *,
     had_workloads: bool = False,
     shows_capacity: bool = False,
+    selects_later: bool = False,
 ) -> Subject:
-    """The subject for a check, whose system has the time that is left. had_workloads: as in `Preparation`."""
+    """The subject for a check, whose system has the time that is left. The options are as in `Preparation`."""
     preparation = preparation_for(asked, request, request.all_bounds(), progress.started)
     preparation.had_workloads = had_workloads
+    preparation.selects_later = selects_later
     preparation.on_states = progress.initial_states
     preparation.on_capacity = progress.capacity if shows_capacity else None
     preparation.play_first = play_first

@@ -162,7 +162,7 @@ class _SingleEvents:
             found.append(failure)
             self.has_finding = True
         records = tuple(each for each in group.simplifications if each.cover in PLAYED and not found)
-        playback = Playback.of(self.plan, attrs.evolve(group, simplifications=records), lambda: not self._cut(end))
+        playback = Playback.of(self.plan, group.with_only_records(records), lambda: not self._cut(end))
         found += ((each.question, each.result) for each in (*playback.refuted, *self._shortages(group)))
         limits = [e for own in group.questions for e in limited_cells(playback.unanswered(own), own, group.rows(own))]
         self.has_finding |= bool(found)

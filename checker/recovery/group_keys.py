@@ -20,6 +20,7 @@ import attrs
 
 from clusterproof.checker.inputs.clusters.inputs import Inputs
 from clusterproof.checker.inputs.targets.request import ActionChoice, Request
+from clusterproof.checker.recovery.deferred import Deferred
 from clusterproof.checker.recovery.plan import EventPlan, WorkloadGroup
 from clusterproof.data_classes import define
 from clusterproof.models.kubernetes import api
@@ -103,6 +104,8 @@ class _Hasher:
             return ascii(value).encode()
         if isinstance(value, (list, tuple)):
             return hashlib.sha256(b"\0".join(map(self.digest, value))).hexdigest().encode()
+        if isinstance(value, Deferred):
+            return self.digest(value.get())
         if isinstance(value, WorkloadGroup):
             return self.keys.of(value)
         if attrs.has(type(value)):

@@ -26,18 +26,21 @@ def with_guards(
     whole: WholeCluster, groups: Sequence[WorkloadGroup], needs: Mapping[Objects, Collection[OneWayNeed]]
 ) -> list[WorkloadGroup]:
     """The groups with their guards, and with the clients that may hold their drains. needs: those of each group."""
-    servers = {s: each for each in groups for s in each.constants.services}
+    servers = {name: each for each in groups for name in each.objects}
     direct = {
         group.objects: [
-            _guard(whole, need, servers[need.service], group)
+            _guard(whole, need, server, group)
             for need in needs.get(group.objects, ())
-            if servers.get(need.service, group) is not group
+            if (server := servers.get(f"Service/{need.service}", group)) is not group
         ]
         for group in groups
     }
     guarded = [attrs.evolve(group, guards=tuple(_guards_behind(group.objects, direct))) for group in groups]
     blockers = grouped(
-        (each.server.objects, (each, one)) for one in guarded if _holds_drains(one) for each in one.guards
+        (each.server.objects, (each, one))
+        for one in guarded
+        if one.guards and _holds_drains(one)
+        for each in one.guards
     )
     return [_with_records(_with_blockers(each, blockers)) for each in guarded]
 
@@ -103,4 +106,4 @@ def _with_records(group: WorkloadGroup) -> WorkloadGroup:
         detail = f"together with the pods of {some_of(names)}, {UNFINISHED}"
         records.append(unplayed(Cover.WRITTEN_RUN, group.workloads, detail))
     is_idle = group.is_idle and not any(guards_deletions(each.need) for each in group.guards)
-    return attrs.evolve(group, simplifications=(*group.simplifications, *records), is_idle=is_idle)
+    return attrs.evolve(group, is_idle=is_idle).with_records(records)

@@ -2,7 +2,8 @@
 
 from __future__ import annotations
 
-from collections.abc import Callable, Collection, Mapping, Sequence
+from collections.abc import Callable, Collection, Iterable, Mapping, Sequence
+from functools import partial
 from typing import Self
 
 import attrs
@@ -15,6 +16,7 @@ from clusterproof.checker.inputs.targets.request import DUMP, NEW_NODES, PLACEME
 from clusterproof.checker.inputs.targets.subject import Preparation, Subject
 from clusterproof.checker.recovery.additions import Additions
 from clusterproof.checker.recovery.capacity.losses import CountedEvent
+from clusterproof.checker.recovery.deferred import Deferred
 from clusterproof.checker.recovery.questions import Question, with_questions
 from clusterproof.checker.recovery.room.settling import Room
 from clusterproof.checker.recovery.simplifications import Simplification
@@ -63,27 +65,42 @@ class Promise:
 
 
 @frozen(kw_only=True, eq=False)
+class GroupModel:
+    """The model of a group: see the properties of `WorkloadGroup`."""
+
+    scope: Scope
+    constants: ClusterScope
+    needed: Mapping[str, set[str]]
+    is_too_large: bool
+
+
+@frozen(eq=False)
+class GroupRecords:
+    """What the model of a group lacks: see the properties of `WorkloadGroup`."""
+
+    simplifications: tuple[Simplification, ...] = ()
+    waits_for_room: frozenset[Question] = frozenset()
+
+
+@frozen(kw_only=True, eq=False)
 class WorkloadGroup:
-    """Workloads that no others can influence, except through its guards."""
+    """Workloads that no others can influence, except through its guards.
+
+    Its inputs, its model and its records are deferred, so a group that is not selected costs next to nothing.
+    """
 
     workloads: tuple[str, ...]
     objects: tuple[str, ...]
     """As `Request.group`: empty for the whole cluster."""
     questions: tuple[Question, ...]
-    inputs: Inputs
-    """Its objects and its nodes."""
-    scope: Scope
-    """The faults and actions of all events together."""
-    constants: ClusterScope
-    """Its model in that scope."""
+    part: Deferred[Inputs]
+    model: Deferred[GroupModel]
+    records: Deferred[GroupRecords]
+    further_records: tuple[Simplification, ...] = ()
     sizes: Mapping[str, Sizes] = attrs.Factory(dict)
     """Its autoscaled workloads, if the user has chosen no size, and asks for recovery."""
     has_smallest_size: bool = False
     """Whether its model has these at their smallest size. Otherwise it has their autoscalers, and the written size."""
-    simplifications: tuple[Simplification, ...] = ()
-    """How its model differs from the manifests."""
-    needed: Mapping[str, set[str]] = attrs.Factory(dict)
-    """For each workload in its model, those that it needs there, such as the pods of its webhook."""
     joined_by: str = ""
     """Why its model has several workloads."""
     guards: tuple[Guard, ...] = ()
@@ -94,18 +111,66 @@ class WorkloadGroup:
     """For each other need with such clients, the limit that stands unless it comes back without the uncordon."""
     promises: Mapping[Question, Promise] = attrs.Factory(dict)
     """What is proved about its guards."""
-    waits_for_room: frozenset[Question] = frozenset()
-    """The questions in which its pods may have to wait until their old places are free."""
     new_nodes: tuple[str, ...] = ()
     """For each node that its searches have beside those of `inputs`, the original: see `room/new_nodes.py`."""
     judged_elsewhere: frozenset[str] = frozenset()
     """Workloads that a guard brings into its model, but whose cells another group decides."""
     running: frozenset[str] = frozenset()
     """The workloads in its model that a dump shows to be ready and unchanged."""
-    exceeds_the_model: bool = False
-    """Whether its workloads together have too many pods or objects for a system."""
     is_idle: bool = False
     """Whether no search could decide any of its cells."""
+
+    @property
+    def inputs(self) -> Inputs:
+        """Its objects and its nodes."""
+        return self.part.get()
+
+    @property
+    def scope(self) -> Scope:
+        """The faults and actions of all events together."""
+        return self.model.get().scope
+
+    @property
+    def constants(self) -> ClusterScope:
+        """Its model in that scope."""
+        return self.model.get().constants
+
+    @property
+    def needed(self) -> Mapping[str, set[str]]:
+        """For each workload in its model, those that it needs there, such as the pods of its webhook."""
+        return self.model.get().needed
+
+    @property
+    def exceeds_the_model(self) -> bool:
+        """Whether its workloads together have too many pods or objects for a system."""
+        return self.model.get().is_too_large
+
+    @property
+    def simplifications(self) -> tuple[Simplification, ...]:
+        """How its model differs from the manifests."""
+        return *self.records.get().simplifications, *self.further_records
+
+    @property
+    def waits_for_room(self) -> frozenset[Question]:
+        """The questions in which its pods may have to wait until their old places are free."""
+        return self.records.get().waits_for_room
+
+    def built(self) -> Self:
+        """Compute all that is deferred, and return the group. Raises UsageError or ManifestError."""
+        for group in (self, *(each.server for each in self.guards)):
+            group.part.get()
+            group.model.get()
+            group.records.get()
+        return self
+
+    def with_records(self, records: Iterable[Simplification]) -> Self:
+        """The group with further simplifications."""
+        return attrs.evolve(self, further_records=(*self.further_records, *records))
+
+    def with_only_records(self, records: tuple[Simplification, ...]) -> Self:
+        """The group with no other simplifications."""
+        own = Deferred(partial(GroupRecords, records, self.waits_for_room))
+        return attrs.evolve(self, records=own, further_records=())
 
     @property
     def loses_a_zone(self) -> bool:

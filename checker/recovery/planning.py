@@ -37,14 +37,16 @@ from clusterproof.checker.inputs.targets.subject import Preparation, Subject
 from clusterproof.checker.interrupts import dropped_when
 from clusterproof.checker.recovery.additions import Additions, may_divide
 from clusterproof.checker.recovery.broken_now import concerning_its_cells, contradictions_in
+from clusterproof.checker.recovery.deferred import Deferred
 from clusterproof.checker.recovery.excused import excused_lines
 from clusterproof.checker.recovery.group_keys import GroupKeys
 from clusterproof.checker.recovery.guarded_groups import name_of_need, with_guards
 from clusterproof.checker.recovery.left_out import simplifications_of
 from clusterproof.checker.recovery.lost_zones import refuse_without_zones
-from clusterproof.checker.recovery.plan import EventPlan, EventSubject, WorkloadGroup
+from clusterproof.checker.recovery.plan import EventPlan, EventSubject, GroupModel, GroupRecords, WorkloadGroup
 from clusterproof.checker.recovery.questions import (
     JOB_KINDS,
+    UNASKED_KINDS,
     Question,
     events_of,
     means_recovery,
@@ -53,9 +55,9 @@ from clusterproof.checker.recovery.questions import (
 )
 from clusterproof.checker.recovery.room.counting import counted_capacity, room_of, summary_of, with_room
 from clusterproof.checker.recovery.room.records import (
+    settled_room,
     with_other_room,
     with_room_of_guards,
-    with_settled_room,
 )
 from clusterproof.checker.recovery.room.settling import Room
 from clusterproof.checker.recovery.spared_nodes import input_limits
@@ -70,7 +72,7 @@ from clusterproof.models.kubernetes.check_scope import Scope
 from clusterproof.models.kubernetes.manifests import ManifestError
 from clusterproof.models.kubernetes.manifests.limits import MAX_NODES
 from clusterproof.models.kubernetes.model import constants_of
-from clusterproof.models.kubernetes.moments import groups_may_lack_moments
+from clusterproof.models.kubernetes.moments import any_may_lack_moments
 from clusterproof.models.kubernetes.one_way_needs import OneWayNeed, Wait
 from clusterproof.models.kubernetes.setup.initial.groups import Group
 from clusterproof.models.kubernetes.state.scope import ClusterScope
@@ -134,6 +136,7 @@ def _planned_subject(
     """empty: the plan before it has any group."""
     whole, request = empty.whole, empty.request
     plan, cluster, groups = _whole_plan(empty, questions)
+    plan = attrs.evolve(plan, contradictions=contradictions_in(plan))
     subject = attrs.evolve(
         with_together_lines(_description(cluster, request, plan), groups),
         room=None if plan.room is None else summary_of(plan.room, whole, questions),
@@ -148,10 +151,29 @@ def _planned_subject(
         omits_recovery=_omits_recovery(request, questions),
         is_emptied=preparation.had_workloads and not any(inputs.applied[0].of_kinds(*WORKLOAD_KINDS)),
         own=whole.own,
-        shares_timers=len(groups) > 1 and any(groups_may_lack_moments(cluster.scope, g.constants) for g in plan.groups),
+        shares_timers=len(groups) > 1 and _may_lack_moments(cluster.scope, plan.groups),
         prepare_changed=partial(_changed_subject, request, inputs, plan),
     )
+    if preparation.selects_later:
+        return EventSubject(**attrs.asdict(subject, recurse=False), plan=plan)
     return with_plan(subject, plan)
+
+
+def _may_lack_moments(scope: Scope, groups: Sequence[WorkloadGroup]) -> bool:
+    with_jobs = (e.constants for e in groups if any(Ref.named(name).kind in UNASKED_KINDS for name in e.workloads))
+    return any_may_lack_moments(scope, (each.constants for each in groups), with_jobs=with_jobs)
+
+
+def plan_with_waits(subject: Subject) -> EventPlan:
+    """The groups of a subject if their models follow the certain waits. Raises UsageError or ManifestError.
+
+    The waits change neither what a dump shows nor the pods that are counted, so the two plans share these.
+    """
+    plan, request = EventPlan.of(subject), subject.request
+    assert subject.inputs is not None
+    request = attrs.evolve(request, settings={**request.settings, SETTING: "on"})
+    empty = attrs.evolve(plan, request=request, whole=plan.whole.with_waits(), groups=())
+    return _whole_plan(empty, [*questions_of(request, subject.inputs.applied[0])])[0]
 
 
 def _whole_plan(empty: EventPlan, questions: Sequence[Question]) -> tuple[EventPlan, CheckedCluster, Sequence[Group]]:
@@ -175,7 +197,6 @@ def _whole_plan(empty: EventPlan, questions: Sequence[Question]) -> tuple[EventP
 
     plan = plan.only(is_asked)
     plan = attrs.evolve(plan, all_groups=plan.groups, counted=empty.counted)
-    plan = attrs.evolve(plan, contradictions=contradictions_in(plan))
     plan = plan.only(lambda group, _: all(map(whole.has_row, group.workloads)))
     complete = (_without_guarantees(plan, each) if each.loses_a_zone else each for each in plan.groups)
     return attrs.evolve(plan, groups=tuple(complete)), cluster, groups
@@ -188,7 +209,9 @@ def _without_guarantees(plan: EventPlan, group: WorkloadGroup) -> WorkloadGroup:
 
 
 def with_plan(subject: Subject, plan: EventPlan) -> EventSubject:
-    """The subject that checks a plan, and names its excused workloads."""
+    """The subject that checks a plan, and names its excused workloads. This builds the selected groups."""
+    for group in plan.groups:
+        group.built()
     excused = tuple(excused_lines(plan))
     facts = [*(each for each in subject.facts if each[0] != "unchecked"), *(("unchecked", each) for each in excused)]
     fields = attrs.asdict(subject, recurse=False)
@@ -219,10 +242,12 @@ def _omits_recovery(request: Request, questions: Sequence[Question]) -> bool:
 
 def _description(cluster: CheckedCluster, request: Request, plan: EventPlan) -> Subject:
     """What reports say about the cluster. Only an added property needs its objects, which show if it is about any."""
-    largest = max((each.inputs.topology for each in plan.groups), key=lambda each: len(each.nodes), default=None)
+    largest: Topology | None
     if plan.room is not None or plan.whole.dumped.staying:  # the user knows the nodes as they are written
         largest = as_described(plan.whole.inputs.topology)
         cluster = _on_nodes(cluster, largest)
+    else:
+        largest = max((each.inputs.topology for each in plan.groups), key=lambda each: len(each.nodes), default=None)
     needs_objects = plan.additions.properties
     subject = cluster.subject(Preparation(bounds=Bounds(states=0))) if needs_objects else cluster.described()
     asked = {question.event for group in plan.groups for question in group.questions}
@@ -301,7 +326,7 @@ def joined_group(
 ) -> WorkloadGroup:
     """The group with the same cells, in a model of more objects, which these needs join."""
     request = attrs.evolve(plan.request, group=tuple(sorted(objects)))
-    joined = planned_group(plan.whole, request, group.questions, plan.room, rows=group.workloads)
+    joined = planned_group(plan.whole, request, group.questions, plan.room, rows=group.workloads).built()
     names = grouped((isinstance(each, Wait), name_of_need(each)) for each in needs)
     reasons = [
         f"pods need {listed(dict.fromkeys(own))}"
@@ -313,7 +338,7 @@ def joined_group(
     ignored = {*group.unmodelled_blockers.values(), *(each.limit for each in group.guards if not each.is_modelled)}
     kept = (each for each in group.simplifications if each.limit in ignored or each.limit.kind is LimitKind.NEW_NODE)
     joined = attrs.evolve(joined, new_nodes=group.new_nodes)
-    return attrs.evolve(joined, joined_by="; ".join(reasons), simplifications=(*joined.simplifications, *kept))
+    return attrs.evolve(joined, joined_by="; ".join(reasons)).with_records(kept)
 
 
 def planned_group(
@@ -326,34 +351,44 @@ def planned_group(
     rows = rows or [*filter(whole.has_row, workloads)] or workloads
     own = tuple(each for each in questions if not each.workload or each.workload in workloads)
     asked = with_questions(request, own)
-    inputs, scope = whole.inputs_for(asked), whole.scope_for(asked)
-    # The user can check fewer objects at a time, but cannot leave out the pods of a dump.
-    may_exceed = bool(whole.dumped.of_workload) or (bool(request.group) and len(workloads) > 1)
-    constants, exceeds = _model_of(inputs, scope, may_exceed=may_exceed or scope.may_lose_a_zone())
+    part = Deferred(partial(whole.inputs_for, asked))
     group = WorkloadGroup(
         workloads=tuple(rows),
         judged_elsewhere=frozenset(workloads).difference(rows),
         objects=request.group,
         questions=own,
-        inputs=inputs,
-        scope=scope,
-        constants=constants,
-        needed=needed_workloads(constants) if len(workloads) > 1 else {},
+        part=part,
+        model=Deferred(partial(_model_of, whole, asked, part, has_several=len(workloads) > 1)),
+        records=Deferred(GroupRecords),
         running=frozenset() if fixed_size(asked) == "max" else whole.comparison.running.intersection(workloads),
-        exceeds_the_model=exceeds,
     )
     additions, is_smallest = Additions.of(request, whole.own), fixed_size(asked) == "min"
     names_recovery = any(means_recovery(each, request) for each in request.properties)
     if is_smallest or (names_recovery and not additions.actions and AUTOSCALED not in request.settings):
         sizes = {name: whole.sizes[name] for name in workloads if name in whole.sizes}
         group = attrs.evolve(group, sizes=sizes, has_smallest_size=is_smallest)
-    group = attrs.evolve(group, simplifications=tuple(simplifications_of(whole, asked, group)))
-    if room is not None:
-        group = with_settled_room(room, group)
+    group = attrs.evolve(group, records=Deferred(partial(_records_of, whole, asked, room, group)))
     return attrs.evolve(group, is_idle=not additions.may_concern_jobs and _has_only_harmless_jobs(group, whole))
 
 
-def _model_of(inputs: Inputs, scope: Scope, *, may_exceed: bool) -> tuple[ClusterScope, bool]:
+def _records_of(whole: WholeCluster, asked: Request, room: Room | None, group: WorkloadGroup) -> GroupRecords:
+    own = tuple(simplifications_of(whole, asked, group))
+    of_room = GroupRecords() if room is None else settled_room(room, group)
+    return GroupRecords((*own, *of_room.simplifications), of_room.waits_for_room)
+
+
+def _model_of(whole: WholeCluster, asked: Request, part: Deferred[Inputs], *, has_several: bool) -> GroupModel:
+    """has_several: whether the group has more than one workload."""
+    stop_if_overdue()
+    inputs, scope = part.get(), whole.scope_for(asked)
+    # The user can check fewer objects at a time, but cannot leave out the pods of a dump.
+    may_exceed = bool(whole.dumped.of_workload) or (bool(asked.group) and has_several)
+    constants, exceeds = _constants_of(inputs, scope, may_exceed=may_exceed or scope.may_lose_a_zone())
+    needed = needed_workloads(constants) if has_several else {}
+    return GroupModel(scope=scope, constants=constants, needed=needed, is_too_large=exceeds)
+
+
+def _constants_of(inputs: Inputs, scope: Scope, *, may_exceed: bool) -> tuple[ClusterScope, bool]:
     """The constants of a group, and whether it is too large for a system. Raises ManifestError unless it may be."""
     try:
         return constants_of(inputs.applied, inputs.topology, scope), len(inputs.topology.nodes) > MAX_NODES
@@ -385,14 +420,16 @@ def _changed_subject(
     if not plan.additions.properties:
         added = {each.event: None for group in touched for each in group.questions if each.is_added}
         request = attrs.evolve(request, events=(*request.events, *added))
-    subject = events_subject(plan.title, request, attrs.evolve(preparation, inputs=patched, own=plan.whole.own))
+    preparation = attrs.evolve(preparation, inputs=patched, own=plan.whole.own, selects_later=True)
+    subject = events_subject(plan.title, request, preparation)
     if patched.topology != inputs.topology:
-        return subject
+        return with_plan(subject, subject.plan)
     if not changed <= subject.plan.whole.names:  # such as a claim or a webhook, which no group lists
         known, keys = {*map(GroupKeys(plan).of, plan.groups)}, GroupKeys(subject.plan)
         touched += [each for each in subject.plan.groups if keys.of(each) not in known] or subject.plan.groups
     changed.update(name for each in touched for name in each.workloads)
-    changed.update(with_other_room(plan.groups, subject.plan.groups))
+    if subject.plan.room is not None:
+        changed.update(with_other_room(plan.groups, subject.plan.groups))
 
     def is_changed(group: WorkloadGroup, _: Question) -> bool:
         objects = (*group.objects, *(name for each in group.guards for name in each.server.objects))

@@ -47,8 +47,8 @@ def with_only_workloads(subject: Subject, names: Sequence[str]) -> Subject:
         raise
     subject = with_only_mistakes(subject, lambda each: not rows.isdisjoint(each.workloads))
     own = tuple(each for each in plan.contradictions if not rows.isdisjoint(each.workloads))
-    subject = with_plan(subject, attrs.evolve(plan, contradictions=own, judges_other_pods=False))
-    return with_only_cells(subject, {cell for cell in cells if cell[0] in rows})
+    plan = attrs.evolve(plan, contradictions=own, judges_other_pods=False)
+    return with_plan(subject, plan.only(lambda group, each: not rows.isdisjoint(group.rows(each))))
 
 
 def with_only_part(subject: Subject, part: Part) -> Subject:

@@ -12,7 +12,7 @@ from clusterproof.groups import grouped
 from clusterproof.wording import counted, series, some_of
 
 _SKIPPED = {
-    Skipped.TOO_LARGE: "Some scenarios for {} were skipped, because they exceed the allowance of steps.",
+    Skipped.TOO_LARGE: "Some scenarios for {} were skipped, because they have too many pods or steps.",
     Skipped.UNHEALTHY: "Some scenarios for {} were skipped, because a placement leaves pods unready without any event.",
     Skipped.NEW_NODE: "Some scenarios for {} assume that an autoscaler adds a node.",
     Skipped.FINDING: "A finding ended the search before it had tried the mixes of events for {}.",

@@ -7,6 +7,7 @@ in one group, and the next one can affect another group when that timer is due. 
 from __future__ import annotations
 
 import math
+from collections.abc import Iterable
 
 from clusterproof import unbounded
 from clusterproof.models.kubernetes.check_scope import HEALS, Budget, Scope
@@ -17,10 +18,15 @@ from clusterproof.models.kubernetes.state.scope import ClusterScope
 
 def groups_may_lack_moments(scope: Scope, cluster: ClusterScope) -> bool:
     """Whether a fault may hit a group with running timers at a moment when only another group's timer is due."""
+    return any_may_lack_moments(scope, [cluster], with_jobs=[cluster])
+
+
+def any_may_lack_moments(scope: Scope, groups: Iterable[ClusterScope], *, with_jobs: Iterable[ClusterScope]) -> bool:
+    """The same for some groups, of which it reads as few as it can. with_jobs: those with Jobs or bare pods."""
     if scope.timing != "timed":
         return False
-    if scope.start == "apply" or cluster.ending_pods or cluster.cron_jobs:  # then timers start without any fault
-        return True
+    if scope.start == "apply" or any(each.ending_pods or each.cron_jobs for each in with_jobs):
+        return True  # timers start without any fault
     events = {
         name: _times(fault.budget) * (2 if fault.heals and name in HEALS else 1)
         for name, fault in scope.fault_budgets().items()
@@ -29,7 +35,8 @@ def groups_may_lack_moments(scope: Scope, cluster: ClusterScope) -> bool:
     if scope.user_actions.upgrades:
         commands += 1  # the worker is uncordoned
     happening = {name for name, times in events.items() if times}
-    if not commands and happening <= {"stop-control-plane", "crash-container"} and _outage_starts_no_timer(cluster):
+    is_mild = not commands and happening <= {"stop-control-plane", "crash-container"}
+    if is_mild and all(map(_outage_starts_no_timer, groups)):
         return events["crash-container"] > 1  # only the group of a crashed container has timers
     return commands + sum(events.values()) > 1  # the first one meets a converged cluster
 

@@ -18,7 +18,7 @@ from clusterproof.checker.inputs.clusters.autoscaled import (
 from clusterproof.checker.inputs.clusters.cluster_scope import cluster_scope, loses_a_zone, object_names
 from clusterproof.checker.inputs.clusters.comparison.first_state import Comparison
 from clusterproof.checker.inputs.clusters.dumped_pods import DumpedPods, with_other_pods
-from clusterproof.checker.inputs.clusters.facts.dependencies.checks import with_dependencies
+from clusterproof.checker.inputs.clusters.facts.dependencies.checks import SETTING, with_dependencies
 from clusterproof.checker.inputs.clusters.facts.dependencies.cycles import follows_cycles
 from clusterproof.checker.inputs.clusters.facts.dependencies.modelled import with_needs
 from clusterproof.checker.inputs.clusters.facts.proofs import CheckedFacts
@@ -80,6 +80,8 @@ class WholeCluster:
     """With the files of a built-in cluster and of dumped Nodes, and with the number of workers if that is assumed."""
     described: Inputs
     """The inputs with the needs of their pods, before anything is assumed about the nodes."""
+    without_needs: Inputs
+    """The same before those needs were added."""
     own: Mapping[Action[Any], Budget]
     """The budget of each action that a test has added to the cluster."""
     dumped: DumpedPods = attrs.Factory(DumpedPods)
@@ -109,11 +111,17 @@ class WholeCluster:
         return cls(
             request=request,
             described=inputs,
+            without_needs=running.inputs,
             own=preparation.own,
             dumped=running.dumped,
             present=running.present,
             comparison=running.comparison,
         )
+
+    def with_waits(self) -> Self:
+        """The same cluster of a check of events, with the setting `dependencies` on."""
+        request = attrs.evolve(self.request, settings={**self.request.settings, SETTING: "on"})
+        return attrs.evolve(self, request=request, described=with_dependencies(self.without_needs, request))
 
     @cached_property
     def inputs(self) -> Inputs:

@@ -230,6 +230,8 @@ class Preparation:
     """The start time, by `work_clock.now`."""
     had_workloads: bool = False
     """Whether the version of `--from` has some, so that the manifests need none."""
+    selects_later: bool = False
+    """Whether a function of `recovery/selection.py` follows. It completes the subject, and builds only its groups."""
     enough_workers: bool = False
     """Whether to assume as many workers as the pods need."""
     on_rows: bool = False

@@ -92,8 +92,7 @@ class _Trials:
             return
         for nodes, own in grouped((_originals(chosen.get(each, ())), each) for each in group.questions).items():
             records = (e for q in own for e in needs_new_nodes(group, q, {one.pool.by for one in chosen.get(q, ())}))
-            simplifications = (*group.simplifications, *records)
-            yield attrs.evolve(group, questions=tuple(own), new_nodes=nodes, simplifications=simplifications)
+            yield attrs.evolve(group, questions=tuple(own), new_nodes=nodes).with_records(records)
 
     def _may_crowd_itself(self) -> bool:
         """Whether a rule, a size or the event itself may close the last node. Most groups need no simulation."""

@@ -4,9 +4,7 @@ from __future__ import annotations
 
 from collections.abc import Collection, Iterator, Sequence
 
-import attrs
-
-from clusterproof.checker.recovery.plan import WorkloadGroup
+from clusterproof.checker.recovery.plan import GroupRecords, WorkloadGroup
 from clusterproof.checker.recovery.questions import Question
 from clusterproof.checker.recovery.room.bound import Start, has_room, may_need_its_node
 from clusterproof.checker.recovery.room.settling import Room, Settlement, gets_new_pods
@@ -18,8 +16,8 @@ _WHOLE_CLUSTER = (object(),)
 """What a simulation or a search of the whole cluster reads. No key of a group has it, so `--from` repeats these."""
 
 
-def with_settled_room(room: Room, group: WorkloadGroup) -> WorkloadGroup:
-    """The group with its records, and with the questions in which its pods may wait for room."""
+def settled_room(room: Room, group: WorkloadGroup) -> GroupRecords:
+    """The records of a group, and the questions in which its pods may wait for room."""
     in_the_model = (*group.workloads, *sorted(group.judged_elsewhere))
     settled = {each: room.settle(in_the_model, each) for each in group.questions}
     records = [
@@ -29,7 +27,7 @@ def with_settled_room(room: Room, group: WorkloadGroup) -> WorkloadGroup:
         *_at_the_largest_size(room, group, settled),
     ]
     waiting = frozenset(question for question, each in settled.items() if each.may_wait and not each.lacking)
-    return attrs.evolve(group, simplifications=(*group.simplifications, *records), waits_for_room=waiting)
+    return GroupRecords(tuple(records), waiting)
 
 
 def no_room(room: Room, group: WorkloadGroup, question: Question, lacking: Sequence[str]) -> Simplification:
@@ -63,7 +61,7 @@ def with_room_of_guards(room: Room, group: WorkloadGroup) -> WorkloadGroup:
     settled = {each: room.settle(servers, each) for each in group.questions if servers and not each.effects.rolls_out}
     records = (no_room(room, group, question, each.lacking) for question, each in settled.items() if each.lacking)
     conditions = (one for question, each in settled.items() for one in needs_new_nodes(group, question, each.adders))
-    return attrs.evolve(group, simplifications=(*group.simplifications, *records, *conditions))
+    return group.with_records((*records, *conditions))
 
 
 def with_other_room(before: Sequence[WorkloadGroup], after: Sequence[WorkloadGroup]) -> Iterator[str]:

@@ -54,7 +54,7 @@ class WholeSearch:
             request = attrs.evolve(request, settings={**request.settings, PLACEMENT: DUMP, AUTOSCALED: plan.room.size})
         objects = tuple(sorted(whole.names)) if is_from_dump else ()  # a named group is not divided
         try:
-            group = planned_group(whole, attrs.evolve(request, group=objects), questions, None, rows)
+            group = planned_group(whole, attrs.evolve(request, group=objects), questions, None, rows).built()
         except ManifestError:
             return None
         if group.exceeds_the_model:

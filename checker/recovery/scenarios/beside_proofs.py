@@ -7,6 +7,7 @@ from __future__ import annotations
 
 from collections.abc import Callable, Collection, Mapping, Sequence
 from contextlib import suppress
+from functools import cached_property
 
 import attrs
 from attrs import field
@@ -67,8 +68,12 @@ class RunsBesideProofs:
         cells = tuple(attrs.evolve(each, excuse=each.excuse or excuses.get(each.key, "")) for each in result.cells)
         return attrs.evolve(result, cells=cells, scenarios=self._played)
 
+    @cached_property
+    def _tied(self) -> set[CellKey]:
+        return self.cluster.tied_cells()
+
     def _wanted(self, cells: Collection[CellKey], simulated: Collection[CellKey]) -> set[CellKey]:
-        return self.cluster.tied_cells().intersection(cells).union(simulated) - self._done
+        return self._tied.intersection(cells).union(simulated) - self._done
 
     def _play(self, cells: Collection[CellKey], simulated: Collection[CellKey], share: float) -> None:
         if not (wanted := self._wanted(cells, simulated)) or was_interrupted():
@@ -76,6 +81,7 @@ class RunsBesideProofs:
         with suppress(KeyboardInterrupt, Overdue), dropped_when(lambda: self.limit.left() == 0):
             # A server without ties of its own is played with its clients.
             groups = [e for e in self.cluster.groups_for(wanted) if e.ties or not e.cells.isdisjoint(simulated)]
+            self._played += self.cluster.skipped_waits(wanted)
             last = {cell: each for each in groups for cell in each.cells & wanted}
             self._done |= wanted - last.keys()
             for number, written in enumerate(groups):

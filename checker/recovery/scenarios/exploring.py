@@ -72,6 +72,7 @@ class WrittenSearch:
             for group in EventPlan.of(self.subject).groups:
                 self.played += PlayedScenarios.skipping(group.workloads, Skipped.NO_TIME)
             return
+        self.played += cluster.skipped_waits(self._cells)
         self._round(groups, self.search.examples or profile_named(self.search.profile).scenarios, self.seed)
         if not self.search.examples:
             self._round([each for each in groups if each.ties], ENDLESS, self.seed + 1)

@@ -55,7 +55,6 @@ class RunVerdicts:
     """What a failed run says about the cells of one column. It keeps no simulator."""
 
     group: WorkloadGroup
-    question: Question
     results: Sequence[PropertyResult]
     parts: Sequence[EventCell]
 
@@ -175,7 +174,7 @@ class Stage:
     ) -> RunVerdicts:
         owners = owners_in(start.simulation.player().state.scope)
         results, parts = with_cells(self.group, question, [*without_bystanders(results, owners, earlier)], owners)
-        return RunVerdicts(group=self.group, question=question, results=results, parts=parts)
+        return RunVerdicts(group=self.group, results=results, parts=parts)
 
     def _column(self, made: Sequence[MadeMove]) -> Question:
         return SEVERAL if len(made) > 1 else self._question_of(made[0]) or SEVERAL

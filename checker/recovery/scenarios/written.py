@@ -11,13 +11,14 @@ import attrs
 from clusterproof.checker.inputs.clusters.facts.dependencies.checks import SETTING
 from clusterproof.checker.inputs.targets.errors import UsageError
 from clusterproof.checker.inputs.targets.request import AUTOSCALED
-from clusterproof.checker.inputs.targets.subject import Preparation, Subject
+from clusterproof.checker.inputs.targets.subject import Subject
 from clusterproof.checker.recovery.cells import cells_of
 from clusterproof.checker.recovery.plan import EventPlan, WorkloadGroup
-from clusterproof.checker.recovery.planning import events_subject, planned_group
+from clusterproof.checker.recovery.planning import plan_with_waits, planned_group
 from clusterproof.checker.recovery.questions import Question
 from clusterproof.checker.recovery.room.whole_cluster import with_shared_room
 from clusterproof.checker.results.cell import CellKey
+from clusterproof.checker.results.scenarios import PlayedScenarios, Skipped
 from clusterproof.data_classes import define, frozen
 from clusterproof.groups import grouped
 from clusterproof.models.kubernetes.manifests.errors import ManifestError
@@ -55,14 +56,32 @@ class WrittenCluster:
     subject: Subject
 
     @cached_property
+    def _waiting(self) -> set[str]:
+        """The workloads with certain waits. The setting follows only these, so a guess refutes nothing."""
+        facts = EventPlan.of(self.subject).whole.facts
+        return {*(each.workload for each in facts.waits), *facts.cycles.workloads}
+
+    @cached_property
+    def _with_waits(self) -> EventPlan | None:
+        """None if the waits join more pods or nodes than a model allows."""
+        if SETTING in self.subject.request.settings or not self._waiting:
+            return EventPlan.of(self.subject)
+        with suppress(UsageError, ManifestError):
+            plan = plan_with_waits(self.subject)
+            for each in plan.all_groups:
+                if not self._waiting.isdisjoint(each.workloads):  # the waits make no other group larger
+                    each.model.get()
+            return plan
+        return None
+
+    def skipped_waits(self, cells: Collection[CellKey]) -> PlayedScenarios:
+        """The record for the workloads of some cells whose scenarios have to do without their waits."""
+        rows = () if self._with_waits else tuple(sorted(self._waiting.intersection(row for row, _ in cells)))
+        return PlayedScenarios.skipping(rows, Skipped.TOO_LARGE) if rows else PlayedScenarios()
+
+    @cached_property
     def _plan(self) -> EventPlan:
-        """The setting follows only certain waits, so a guess refutes nothing."""
-        plan, request = EventPlan.of(self.subject), self.subject.request
-        if SETTING not in request.settings and (plan.whole.facts.waits or plan.whole.facts.cycles.workloads):
-            request = attrs.evolve(request, settings={**request.settings, SETTING: "on"})
-            with suppress(UsageError, ManifestError):  # the waits join more pods than a model allows
-                preparation = Preparation(inputs=self.subject.inputs, own=plan.whole.own)
-                plan = events_subject(plan.title, request, preparation).plan
+        plan = self._with_waits or EventPlan.of(self.subject)
         groups = (each for each in plan.all_groups if not each.is_idle and all(map(plan.whole.has_row, each.workloads)))
         return attrs.evolve(plan, groups=tuple(groups)).only(lambda _, each: plan.can_decide(each))
 
@@ -77,20 +96,27 @@ class WrittenCluster:
         return {*map(str, EventPlan.of(self.subject).whole.facts.ignored_waits(workloads))}
 
     def tied_cells(self) -> set[CellKey]:
-        """The cells of the workloads that need or influence each other in more ways than by taking room.
+        """The selected cells of the workloads that need or influence each other in more ways than by taking room.
 
         They follow from the plan of the proof, so they are known even if no time is left for another plan.
         """
         plan = EventPlan.of(self.subject)
-        waiting = {*(each.workload for each in plan.whole.facts.waits), *plan.whole.facts.cycles.workloads}
+        selected = {name for each in plan.groups for name in each.workloads}
         groups = (each for each in plan.all_groups if not each.questions[0].is_added)
-        tied = [each for each in groups if each.guards or _ties_of(each) or not waiting.isdisjoint(each.workloads)]
+        tied = [
+            each
+            for each in groups
+            if each.guards
+            or not self._waiting.isdisjoint(each.workloads)
+            or (not selected.isdisjoint(each.workloads) and _ties_of(each))
+        ]
         servers = (guard.server for each in tied for guard in each.guards)
-        return {*cells_of(attrs.evolve(plan, groups=(*tied, *servers)))}
+        return {*cells_of(attrs.evolve(plan, groups=(*tied, *servers)))}.intersection(cells_of(plan))
 
     def groups_for(self, cells: Collection[CellKey]) -> list[WrittenGroup]:
         """The groups that have some of these cells, those with the most ties first."""
-        own = [each for each in self._plan.groups if not self._cells_of(each).isdisjoint(cells)]
+        wanted = set(cells)
+        own = [each for each in self._plan.groups if not self._cells_of(each).isdisjoint(wanted)]
         # The events that a proof keeps apart for the sake of circular waits can be mixed here.
         alike = grouped(((e.with_modelled_guards, e.loses_a_zone, e.questions[0].is_added), e) for e in own)
         found = [*map(self._joined, alike.values())]

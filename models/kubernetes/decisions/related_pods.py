@@ -45,9 +45,8 @@ class LabelIndex:
         if selector is None:
             return ()
         choices: list[list[Key]] = [[(namespace, label)] for label in selector.match_labels.items()]
-        for each in selector.match_expressions:
-            if each.operator == "In":
-                choices.append([(namespace, (each.key, value)) for value in each.values])
+        among = (each for each in selector.match_expressions if each.operator == "In")
+        choices += ([(namespace, (each.key, value)) for value in each.values] for each in among)
         choices.append([(namespace, None)])
         return min(choices, key=lambda keys: sum(len(self._positions.get(key, ())) for key in keys))
 
