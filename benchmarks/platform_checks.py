@@ -1,4 +1,4 @@
-"""Runs `check --event all` with any build of clusterproof, and prints the options, the cost and the cells."""
+"""Runs a check of events with any build of clusterproof, and prints the options, the cost and the cells."""
 
 from __future__ import annotations
 
@@ -33,18 +33,28 @@ class Check:
     path: Path
     options: Sequence[str] = ()
     cores: int = 1
+    event: str | None = "all"
+    """None if the path is a check file."""
+    report: Path | None = None
+    """Where to keep the JSON report."""
 
     @property
     def words(self) -> list[str]:
         """The arguments."""
-        return ["check", "-f", str(self.path), "--event", "all", "--cores", str(self.cores), *self.options]
+        asked = ["-f", str(self.path), "--event", self.event] if self.event else [str(self.path)]
+        return ["check", *asked, "--cores", str(self.cores), *self.options]
 
 
 @frozen(kw_only=True)
 class Checked(Measured):
-    """A finished check with those cells of its JSON report that have a verdict."""
+    """A finished check with the cells of its JSON report."""
 
-    cells: Sequence[dict[str, Any]]
+    all_cells: Sequence[dict[str, Any]]
+
+    @property
+    def cells(self) -> list[dict[str, Any]]:
+        """Those that have a verdict."""
+        return [each for each in self.all_cells if each["verdict"]]
 
     @property
     def decided_share(self) -> float:
@@ -60,7 +70,7 @@ def at_once(*checks: Check) -> list[Checked]:
     """Run some checks on one core at the same time, so that the varying speed of the machine affects all alike."""
 
     def by_cpu_time(check: Check) -> Checked:
-        return _checked([str(check.program.with_name("python")), "-P", "-c", BY_CPU_TIME, *check.words])
+        return _checked([str(check.program.with_name("python")), "-P", "-c", BY_CPU_TIME, *check.words], check.report)
 
     with on_cores(1), ThreadPoolExecutor(len(checks)) as threads:
         results = [*threads.map(by_cpu_time, checks)]
@@ -72,17 +82,18 @@ def at_once(*checks: Check) -> list[Checked]:
 def by_wall_clock(check: Check) -> Checked:
     """Run a check on its number of cores. Nothing else should run on the machine."""
     with on_cores(check.cores):
-        done = _checked([str(check.program), *check.words])
+        done = _checked([str(check.program), *check.words], check.report)
     _print(check, done, f"{done.wall_seconds:.1f} wall s, {done.cpu_seconds:.1f} CPU s")
     return done
 
 
-def _checked(command: Sequence[str]) -> Checked:
+def _checked(command: Sequence[str], kept: Path | None) -> Checked:
     with tempfile.TemporaryDirectory() as folder:
-        report = Path(folder, "report.json")
+        report = kept or Path(folder, "report.json")
+        report.unlink(missing_ok=True)
         done = measured([*command, "--json", str(report)], seconds=PATIENCE_SECONDS)
         cells = json.loads(report.read_bytes()).get("cells", []) if report.exists() else []
-    return Checked(**asdict(done), cells=[each for each in cells if each["verdict"]])
+    return Checked(**asdict(done), all_cells=cells)
 
 
 def _print(check: Check, done: Checked, time: str) -> None:

@@ -164,6 +164,16 @@ def test_two_builds_check_a_platform(checkout: Checkout) -> None:
     assert done.stdout.count("CPU time, beside the other build: ") == 2
 
 
+@pytest.mark.slow
+def test_builds_keep_their_reports(checkout: Checkout, load: Any, tmp_path: Path) -> None:
+    """A build has the same cells as itself, and can be stopped at its first cell."""
+    program, dump = Path(sys.executable).with_name("clusterproof"), checkout.root / "benchmarks" / "web.yaml"
+
+    assert load("builds").compare(dump, "worker-lost", [program], tmp_path)
+    assert len([*tmp_path.glob("web-?.json")]) == 2
+    assert load("builds").until_the_first_cell(program, dump).exit_code == 0
+
+
 def test_page_shows_the_kept_numbers(checkout: Checkout, load: Any) -> None:
     """The tables in benchmarks/README.md show the numbers in benchmarks/results."""
     page, text = load("page"), (checkout.root / "benchmarks" / "README.md").read_text()
