@@ -29,12 +29,13 @@ from support.kubernetes.builder import (
 from support.kubernetes.tight_clusters import command, limits_of, rolling, running, sized, workers
 
 from clusterproof.checker.inputs.targets.errors import UsageError
-from clusterproof.checker.recovery import large_searches, variants
+from clusterproof.checker.recovery import large_searches, planning, variants
 from clusterproof.checker.recovery.scenarios import beside_proofs, exploring
 from clusterproof.checker.recovery.scenarios.choosing import fixed_pick
 from clusterproof.checker.render.itf import read_trace
 from clusterproof.checker.results.trial import Effect
 from clusterproof.deadlines import Overdue
+from clusterproof.models.kubernetes.manifests import ManifestError
 from clusterproof.testing import explore, system_from
 
 pytestmark = pytest.mark.slow
@@ -150,6 +151,25 @@ def test_only_ties_and_simulated_cells_get_scenarios(monkeypatch):
     found = result_of("check large.yaml --event upgrade", workload(replicas=3))
 
     assert (found["table"], bool(found["scenarios"]["runs"])) == ({("web", "upgrade"): "simulated"}, True)
+
+
+@pytest.mark.parametrize("words", ["check", f"{EXPLORE} --examples 1"])
+@pytest.mark.parametrize("is_too_large", [True, False])
+def test_waits_that_no_model_holds_count_as_skipped(words, is_too_large, monkeypatch):
+    """The plan with the waits counts the room no second time, and its failure is reported."""
+    constants_of, room_of, rooms = planning.constants_of, planning.room_of, []
+
+    def limited(*given, **named):
+        found = constants_of(*given, **named)
+        if is_too_large and given[0][0].deployments[-1].template.spec.needs:
+            raise ManifestError("app.yaml", 1, "spec.replicas", "too many pods")
+        return found
+
+    monkeypatch.setattr(planning, "constants_of", limited)
+    monkeypatch.setattr(planning, "room_of", lambda *given: rooms.append(given) or room_of(*given))
+    skipped = result_of(f"{words} --event upgrade", *client_and_server({}))["scenarios"]["skipped"]
+
+    assert (skipped, len(rooms)) == ([{"workloads": ["Deployment/web"], "reason": "too-large"}] * is_too_large, 1)
 
 
 def test_the_allowance_names_the_group_that_it_skips(monkeypatch):

@@ -58,6 +58,8 @@ def the_object(what: str, written: str, known: Collection[str], place: str) -> s
 
 def name_among(kind: str, written: str, names: Collection[str], place: str) -> str:
     """Like `the_object`, for objects of one kind. Their names lack the kind, as in shop/web."""
+    if written in names:  # a plan names the rollout of each workload in this way
+        return written
     known = [f"{kind}/{name}" for name in names]
     if not objects_called(written, known):
         raise unknown(kind, written, names, place)
