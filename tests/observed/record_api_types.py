@@ -3,7 +3,8 @@
     PYTHONPATH=tests python tests/observed/record_api_types.py FOLDER
 
 FOLDER holds checkouts of kubernetes/api and kubernetes/apimachinery of the server's version. The OpenAPI documents do
-not say which empty fields are written and which are left out, so that is read from the Go types.
+not say which empty fields are written and which are left out, so that is read from the Go types. The fields and
+kinds of the other modelled versions come from the schemas in the package kubernetes-validate.
 """
 
 from __future__ import annotations
@@ -15,11 +16,14 @@ import tempfile
 from functools import cache
 from pathlib import Path
 
+from kubernetes_validate.utils import schema_contents
 from observed.control_plane import ControlPlane
+from observed.edge_manifests import api_path
+from observed.probed_rules import Ask, Causes, Prober
+
+from clusterproof.models.kubernetes.api.versions import NEWEST, OLDEST
 
 OUTPUT = Path(__file__).parents[2] / "models/kubernetes/api/rest/built_in.json"
-WITHOUT_TYPES = ("admission", "apiextensions", "apiregistration", "auth", "certificates", "flowcontrol", "resource")
-"""The groups whose objects are not modelled. Discovery still lists them."""
 
 SCALARS = {
     "IntOrString": ({"int-or-string": True}, 0),
@@ -28,9 +32,12 @@ SCALARS = {
     "MicroTime": ({"type": "string", "format": "micro-time"}, None),
     "RawExtension": ({"type": "object", "preserve-unknown-fields": True, "map-type": "atomic"}, None),
     "FieldsV1": ({"type": "object", "preserve-unknown-fields": True}, None),
+    "JSONSchemaProps": ({"type": "object", "preserve-unknown-fields": True}, None),
+    "CustomResourceSubresourceStatus": ({"type": "object", "preserve-unknown-fields": True}, None),
 }
 """Go structs with their own JSON form: the schema and the zero value."""
 
+EMPTY = re.compile(r'^\w+ value: (""|0):')
 KEPT = ("type", "enum", "list-type", "list-map-keys", "map-type", "patch-merge-key", "patch-strategy", "required")
 GO_FIELD = re.compile(r'^\t(?:\w+\s+)?(\S+)\s+`[^`]*json:"([^"]*)"', re.MULTILINE)
 
@@ -105,11 +112,51 @@ def recorded(get, sources: Path) -> dict:
             {name: value for name, value in each.items() if name != "storageVersionHash"}
             for each in get(path)["resources"]
         ]
-        if not version.startswith(WITHOUT_TYPES):
-            schemas |= get(f"/openapi/v3{path}")["components"]["schemas"]
+        schemas |= get(f"/openapi/v3{path}")["components"]["schemas"]
     wanted = [name for name in sorted(schemas) if "properties" in schemas[name] and not name.endswith("List")]
-    types = {short(name): described(name, schemas, sources) for name in wanted}
+    types = {short(name): described(name, schemas, sources) for name in wanted if not name.endswith("Props")}
     return {"version": get("/version"), "resources": resources, "types": types}
+
+
+def add_other_versions(data: dict) -> None:
+    """Add the fields and kinds that this server lacks, each with the modelled minor versions that have it."""
+    served = {f"{version} {each['kind']}" for version, entries in data["resources"].items() for each in entries}
+    kinds = data["other-kinds"] = {}
+    for minor in range(OLDEST, NEWEST + 1):
+        file = f"kubernetes-json-schema/v1.{minor}.0-local-strict/_definitions.json"
+        for name, schema in schema_contents(file, f"1.{minor}.0")["$defs"].items():
+            own, fields = data["types"].get(short(name)), schema.get("properties", {})
+            for field in sorted(fields.keys() - own["properties"].keys()) if own else ():
+                own.setdefault("other-fields", {}).setdefault(field, []).append(minor)
+            for each in schema.get("x-kubernetes-group-version-kind", ()):
+                kind = "{group}/{version} {kind}".format(**each).lstrip("/")
+                if kind not in served and not own and not kind.endswith("List"):
+                    kinds.setdefault(kind, []).append(minor)
+
+
+def asker(plane: ControlPlane, version: str, resource: dict) -> Ask:
+    """Return a function that gives the causes for which the server would not create an object of a resource."""
+    url = f"{plane.server}/{api_path(version)}/{'namespaces/default/' * resource['namespaced']}{resource['name']}"
+    identity = {"apiVersion": version, "kind": resource["kind"], "metadata": {"name": "a"}}
+
+    @cache
+    def causes(text: str) -> Causes:
+        answer = plane.session.post(f"{url}?dryRun=All", json=json.loads(text) | identity).json()
+        found = answer.get("details", {}).get("causes", ())
+        return {(each.get("field", ""), each.get("reason"), bool(EMPTY.search(each["message"]))) for each in found}
+
+    return lambda body: causes(json.dumps(body, sort_keys=True))
+
+
+def add_probed_rules(data: dict, plane: ControlPlane) -> None:
+    """Probe each kind that is stored. All pods have the rules of a Deployment's."""
+    for version, resources in data["resources"].items():
+        group, _, number = version.rpartition("/")
+        for each in (each for each in resources if {"create", "list"} <= {*each["verbs"]}):
+            name = f"{group.partition('.')[0] or 'core'}.{number}.{each['kind']}"
+            top = {"ref": name}
+            Prober(data["types"], with_pods=each["kind"] == "Deployment").probe(top, asker(plane, version, each))
+            data["types"][name]["needs"] = top.get("needs", [])
 
 
 def as_text(data: dict) -> str:
@@ -129,9 +176,11 @@ def main() -> None:
         try:
             plane.start_api_server()
             data = recorded(lambda path: plane.session.get(plane.server + path).json(), Path(sys.argv[1]))
+            add_other_versions(data)
+            add_probed_rules(data, plane)
         finally:
             plane.stop()
-    OUTPUT.write_text(as_text(data))
+    OUTPUT.write_text(as_text(data).replace(',"needs":[]', ""))
 
 
 if __name__ == "__main__":

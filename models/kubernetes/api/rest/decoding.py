@@ -35,12 +35,16 @@ class DecodingError(ValueError):
     """A value does not fit the Go type of its field."""
 
 
+def allowed_types(schema: Schema) -> tuple[type, ...]:
+    """The types of the values that Go can read into a built-in field."""
+    return (int, str) if "int-or-string" in schema.rules else PYTHON_TYPES.get(schema.type, (int, float, str))
+
+
 def decoded(value: Json, schema: Schema, unknown: list[str], path: str = "") -> Json:
     """A value of a built-in type as Go writes it after reading it. unknown: collects the dropped fields."""
     if value is None:
         value = _ZEROS.get(schema.type, "0")
-    allowed = (int, str) if "int-or-string" in schema.rules else PYTHON_TYPES.get(schema.type, (int, float, str))
-    if type(value) not in allowed:
+    if type(value) not in allowed_types(schema):
         given = next(name for name, types in PYTHON_TYPES.items() if type(value) in types)
         wanted = schema.type or "string"
         raise DecodingError(f"json: cannot unmarshal {given} into Go struct field {path[1:]} of type {wanted}")

@@ -33,6 +33,9 @@ class Cause(NamedTuple):
     reason: str
     """Invalid, Required, Forbidden, Duplicate, NotSupported or TypeInvalid."""
     message: str
+    value: object = None
+    why: str = ""
+    """The message about an invalid value without that value."""
 
 
 def details_of(resource: str, name: str) -> Body:
@@ -93,7 +96,7 @@ def invalid(kind: str, name: str, causes: Iterable[Cause]) -> StatusError:
 
 def invalid_value(field: str, value: object, why: str) -> Cause:
     """The cause for a value that is not allowed."""
-    return Cause(field, "Invalid", f"Invalid value: {text_of(value)}: {why}")
+    return Cause(field, "Invalid", f"Invalid value: {text_of(value)}: {why}", value, why)
 
 
 def required_value(field: str, why: str = "") -> Cause:

@@ -13,6 +13,7 @@ from clusterproof.models.kubernetes.api.rest.schemas import Schema, built_in, bu
 from clusterproof.models.kubernetes.api.rest.values import Body, Json, value_at
 
 _VERBS = ("delete", "deletecollection", "get", "list", "patch", "create", "update", "watch")
+_NOT_MODELLED = ("admission", "apiextensions", "apiregistration", "auth", "certificates", "flowcontrol", "resource")
 _TYPE_AND_METADATA = {
     "apiVersion": {"type": "string"},
     "kind": {"type": "string"},
@@ -64,14 +65,23 @@ class Kind:
 
     @cached_property
     def schema(self) -> Schema:
-        """The schema of its objects. Raises NotModelledError for the built-in kinds without one."""
+        """The schema of its objects. Raises NotModelledError for the built-in kinds that are not modelled."""
         if self.is_custom:
             written = self.definition["schema"]["openAPIV3Schema"]
             return Schema({**written, "properties": (written.get("properties") or {}) | _TYPE_AND_METADATA})
-        name = f"{self.group.partition('.')[0] or 'core'}.{self.version}.{self.kind}"
-        if name not in built_in()["types"]:
+        if not self.is_modelled:
             raise NotModelledError(f"objects of the kind {self.kind} are not modelled")
-        return built_in_schema(name)
+        return self.recorded_schema
+
+    @property
+    def is_modelled(self) -> bool:
+        """Whether the defaults and the rules for names of a built-in kind are known, beside its schema."""
+        return not self.group.startswith(_NOT_MODELLED)
+
+    @property
+    def recorded_schema(self) -> Schema:
+        """The schema of any built-in kind."""
+        return built_in_schema(f"{self.group.partition('.')[0] or 'core'}.{self.version}.{self.kind}")
 
     def path(self, namespace: str = "", name: str = "", subresource: str = "") -> str:
         """The path of the collection, of an object, or of a subresource."""
@@ -89,6 +99,12 @@ def built_in_kinds() -> tuple[Kind, ...]:
         for entry in entries
         if "/" not in entry["name"]
     )
+
+
+@cache
+def served_kinds() -> Mapping[tuple[str, str], Kind]:
+    """The built-in kinds by apiVersion and kind."""
+    return {(each.api_version, each.kind): each for each in built_in_kinds()}
 
 
 def _kind(api_version: str, entries: list[Body], **custom: Json) -> Kind:

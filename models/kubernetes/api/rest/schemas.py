@@ -1,12 +1,13 @@
 """The schemas of objects: those of custom resource definitions, and those of the built-in types.
 
 built_in.json describes the built-in types. tests/observed/record_api_types.py writes it from a real API server.
+Its own keyword `needs` has the fields whose absence that server refuses, which are not those of `required`.
 """
 
 from __future__ import annotations
 
 import json
-from collections.abc import Mapping
+from collections.abc import Iterable, Mapping, Sequence
 from functools import cache, cached_property
 from pathlib import Path
 
@@ -49,6 +50,19 @@ class Schema:
     def items(self) -> Schema:
         """The schema of a list's items."""
         return Schema(self.rules["items"]) if "items" in self.rules else ANYTHING
+
+    @property
+    def other_fields(self) -> Mapping[str, Sequence[int]]:
+        """The fields that only other versions than the recorded one have, each with these minor versions."""
+        found: Mapping[str, Sequence[int]] = self.rules.get("other-fields", {})
+        return found
+
+    def at(self, steps: Iterable[str | int]) -> Schema:
+        """The schema to which some keys and indexes lead."""
+        schema = self
+        for step in steps:
+            schema = schema.items if schema.type == "array" else schema.field(str(step))
+        return schema
 
     def field(self, name: str) -> Schema:
         """The schema of a field or of a map's value; a field that it does not describe may hold anything."""
