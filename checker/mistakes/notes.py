@@ -56,6 +56,8 @@ class Note:
     """Selects the wording, if the rule has several."""
     origin: Basis = Basis.READ
     """The weakest origin among its facts. An assumed error, mistake or warning becomes a question."""
+    only_warns: bool = False
+    """Whether it is a mere warning, although the other notes of its rule are mistakes."""
     feared: str = ""
     """The code that the same flaw has at worst, as with the worse answer to a question; empty if there is none."""
     rule: str = ""

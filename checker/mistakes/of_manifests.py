@@ -17,7 +17,7 @@ from clusterproof.checker.mistakes.rules.releases import missing_object
 from clusterproof.checker.mistakes.rules.services import never_answers, wrong_selector
 from clusterproof.checker.mistakes.rules.table import OF_ONE_VERSION
 from clusterproof.checker.mistakes.unread import unread_in
-from clusterproof.checker.results.mistake import Consequence, Mistake
+from clusterproof.checker.results.mistake import VALIDATION_CODES, Consequence, Mistake
 from clusterproof.models.kubernetes.api import Manifests
 from clusterproof.models.kubernetes.api.refs import Ref
 from clusterproof.models.kubernetes.manifests.backends import read_backends
@@ -66,7 +66,9 @@ def _dependencies(manifests: Manifests, request: Request) -> Dependencies:
 
 
 def _consequence(note: Note, facts: ManifestFacts) -> Consequence:
-    """Only a Service or a route that certainly never answers fails a check."""
+    """Only a refused object, or a Service or a route that certainly never answers, fails a check."""
+    if note.rule in VALIDATION_CODES:
+        return Consequence.WARNS if note.only_warns else Consequence.FAILS
     if note.rule == missing_object.name:  # the user may create it by hand
         return Consequence.LIMITS
     if note.rule == missing_backend.name:  # another release may have a missing Service, but cannot add a port

@@ -83,11 +83,13 @@ class Rule(Generic[AnyFacts]):
     def notes(self, facts: AnyFacts) -> list[Note]:
         """Its notes, with their rule and severity."""
         is_claim = self.severity in (Severity.ERROR, Severity.MISTAKE, Severity.WARNING)
-        if_assumed = Severity.QUESTION if is_claim else self.severity
-        return [
-            attrs.evolve(note, rule=self.name, severity=if_assumed if note.origin is Basis.ASSUMED else self.severity)
-            for note in self.find(facts)
-        ]
+
+        def severity(note: Note) -> Severity:
+            if is_claim and note.origin is Basis.ASSUMED:
+                return Severity.QUESTION
+            return Severity.WARNING if note.only_warns else self.severity
+
+        return [attrs.evolve(note, rule=self.name, severity=severity(note)) for note in self.find(facts)]
 
 
 @frozen

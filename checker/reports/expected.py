@@ -17,7 +17,7 @@ from clusterproof.checker.reports.mistakes import JudgedMistake, judged_mistakes
 from clusterproof.checker.reports.terminal import Terminal
 from clusterproof.checker.reports.verdict_answers import objects_of
 from clusterproof.checker.results.cell import CellKey
-from clusterproof.checker.results.mistake import Consequence, MistakeKey
+from clusterproof.checker.results.mistake import VALIDATION_CODES, Consequence, MistakeKey
 from clusterproof.checker.results.result import CheckResult, PropertyResult
 from clusterproof.checker.results.verdict import FailOn, Verdict
 from clusterproof.data_classes import frozen
@@ -28,7 +28,7 @@ _WITHOUT_TABLE = (
     "Write the baseline again with --json."
 )
 _WITHOUT_MISTAKES = (
-    "The baseline does not record mistakes in the manifests, so all mistakes are only warnings. "
+    "The baseline does not record such mistakes in the manifests, so they are only warnings. "
     "Write the baseline again with --json."
 )
 
@@ -92,6 +92,8 @@ class ExpectedFindings:
     """The Omissions for the bad objects that it had, too."""
     mistakes: Collection[MistakeKey] | None = ()
     """As `Baseline.mistakes`."""
+    is_validated: bool = True
+    """As `Baseline.is_validated`."""
 
     def marked(self, answers: Iterable[Answer]) -> list[Answer]:
         """Mark the expected findings as accepted or known."""
@@ -104,7 +106,7 @@ class ExpectedFindings:
         earlier = in_cells(self.earlier, self.refuted_earlier, answers)
         marked = evolve(self, earlier=earlier).marked(answers)
         answered = [Answered(answer, each.result) for answer, each in zip(marked, found, strict=True)]
-        mistakes = judged_mistakes(subject.mistakes or (), self.accepted, self.mistakes)
+        mistakes = judged_mistakes(subject.mistakes or (), self.accepted, self.mistakes, is_validated=self.is_validated)
         return JudgedResult(result=result, answered=answered, earlier=earlier, mistakes=mistakes)
 
     def changes(self, answers: Sequence[Answer], terminal: Terminal, *, complete: bool = True) -> str:
@@ -113,7 +115,8 @@ class ExpectedFindings:
             return ""
         is_vague = self.refuted_earlier is None and any(each.after and each.state == "known" for each in answers)
         footer = _WITHOUT_TABLE if is_vague else ""
-        if self.mistakes is None and any(each.state == "warning" for each in answers):
+        warned = {each.name for each in answers if each.state == "warning"}
+        if (self.mistakes is None and warned) or (not self.is_validated and warned.intersection(VALIDATION_CODES)):
             footer = f"{footer} {_WITHOUT_MISTAKES}".lstrip()
         summary = differences(answers, self.earlier, self.baseline, complete=complete, footer=footer)
         return summary.text(terminal, is_whole=True) + "\n"
@@ -135,6 +138,7 @@ def expected_findings(
         earlier=earlier.findings,
         refuted_earlier=earlier.refuted,
         mistakes=earlier.mistakes,
+        is_validated=earlier.is_validated,
         baseline=options.baseline,
     )
 

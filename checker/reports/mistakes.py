@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import re
 from collections.abc import Collection, Iterator, Sequence
 from typing import Any, NamedTuple
 
@@ -12,7 +13,7 @@ from clusterproof.checker.reports.acceptance import Accepted, with_accepted
 from clusterproof.checker.reports.answers import Answer, State, is_expected
 from clusterproof.checker.reports.repository import in_repository
 from clusterproof.checker.reports.terminal import Terminal
-from clusterproof.checker.results.mistake import Consequence, Mistake, MistakeKey
+from clusterproof.checker.results.mistake import VALIDATION_CODES, Consequence, Mistake, MistakeKey
 from clusterproof.groups import grouped
 from clusterproof.wording import listed
 
@@ -73,18 +74,30 @@ class JudgedMistake(NamedTuple):
 
 
 def judged_mistakes(
-    mistakes: Sequence[Mistake], accepted: Sequence[Accepted], earlier: Collection[MistakeKey] | None = ()
+    mistakes: Sequence[Mistake],
+    accepted: Sequence[Accepted],
+    earlier: Collection[MistakeKey] | None = (),
+    *,
+    is_validated: bool = True,
 ) -> list[JudgedMistake]:
-    """Mark the accepted and the known mistakes. earlier: as in `Baseline.mistakes`."""
-    judged = []
+    """Mark the accepted and the known mistakes. earlier, is_validated: as in `Baseline`."""
+    judged, known = [], {*map(_without_indexes, earlier or ())}
     for mistake, answer in zip(mistakes, with_accepted(map(_answer, mistakes), accepted), strict=True):
         state = answer.state
-        if earlier is None:  # nobody can tell whether it is new
-            state = "warning" if state == "finding" else state
-        elif state != "accepted" and mistake.key in earlier:
+        is_unsought = earlier is None or (not is_validated and mistake.code in VALIDATION_CODES)
+        key = evolve(mistake, consequence=Consequence.WARNS).key if is_unsought else mistake.key
+        if state != "accepted" and _without_indexes(key) in known:
             state = "known"
+        elif state == "finding" and is_unsought:  # nobody can tell whether it is new
+            state = "warning"
         judged.append(JudgedMistake(mistake, evolve(answer, state=state)))
     return judged
+
+
+def _without_indexes(key: MistakeKey) -> MistakeKey:
+    """A mistake stays known if its item moves in a list."""
+    code, about, consequence = key
+    return code, re.sub(r"\[\d+]", "[]", about), consequence
 
 
 def _answer(mistake: Mistake) -> Answer:

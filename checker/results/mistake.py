@@ -4,6 +4,9 @@ from enum import Enum
 
 from clusterproof.data_classes import frozen
 
+VALIDATION_CODES = ("unknown-field", "invalid-field", "removed-api")
+"""The mistakes that the schema of Kubernetes shows. Releases before 0.7 failed no check for them."""
+
 
 class Consequence(Enum):
     """What a mistake does to a run, the most serious first. The value is part of the JSON."""

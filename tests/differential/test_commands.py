@@ -276,7 +276,7 @@ def test_overlaps_name_a_neighbour_that_may_preempt(priority: int, expected: Ans
 @pytest.mark.parametrize("command", ["check", "explore --event=upgrade", "explore --overlaps", "drill --event=upgrade"])
 def test_every_screen_names_what_is_not_simulated(command: str) -> None:
     """These are the pods of an unknown operator, and the limits on attached volumes."""
-    drivers = [{"name": "ebs.csi.aws.com", "allocatable": {"count": 1}}]
+    drivers = [{"name": "ebs.csi.aws.com", "nodeID": "a", "allocatable": {"count": 1}}]
     limits = (thing("CSINode", f"n{n}", "storage.k8s.io/v1", spec={"drivers": drivers}) for n in (1, 2, 3))
     database = web(kind="StatefulSet", volumeClaimTemplates=[disk()])
     objects = [database, service(), default_class(), *limits, thing("Keycloak", "login", "k8s.keycloak.org/v2alpha1")]

@@ -25,14 +25,15 @@ class Answer:
         return self.status == HTTPStatus.CREATED
 
 
-def dry_run(api_server: ControlPlane, manifest: Json) -> Answer:
-    """Ask the API server whether it would create an object; unknown fields are dropped, as for Helm and Flux."""
+def dry_run(api_server: ControlPlane, manifest: Json, validation: str = "Ignore") -> Answer:
+    """Ask the API server whether it would create an object. validation: Strict refuses unknown fields."""
     kind, metadata = manifest["kind"], manifest.get("metadata")
     if not isinstance(metadata, dict) or not metadata.get("name"):
         return Answer(HTTPStatus.BAD_REQUEST, {"message": "kubectl needs a name"})
     scope = "" if kind in CLUSTER_SCOPED else f"namespaces/{metadata.get('namespace') or 'default'}/"
     plural = f"{kind.lower()}{'es' if kind.endswith('s') else 's'}".replace("cys", "cies")
-    url = f"{api_server.server}/{api_path(manifest['apiVersion'])}/{scope}{plural}?dryRun=All&fieldValidation=Ignore"
+    url = f"{api_server.server}/{api_path(manifest['apiVersion'])}/{scope}{plural}"
+    url += f"?dryRun=All&fieldValidation={validation}"
     headers = {"Content-Type": "application/json"}
     answer = api_server.session.post(url, data=json.dumps(_as_sent(manifest)), headers=headers, timeout=60)
     return Answer(answer.status_code, answer.json() if "json" in answer.headers["Content-Type"] else {})

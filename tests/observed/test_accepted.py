@@ -48,10 +48,10 @@ LEFT_TO_THE_SERVER = re.compile(
 
 @attrs.frozen
 class Reading:
-    """What the readers make of a manifest: its meaning and warnings, or why they refuse it."""
+    """What the readers make of a manifest: its meaning and unknown fields, or why they refuse it."""
 
     meaning: Json = None
-    warnings: tuple[str, ...] = ()
+    unknown: tuple[str, ...] = ()
     refusal: str = ""
 
 
@@ -66,7 +66,7 @@ def read_text(text: str) -> Reading:
     if isinstance(read, Pod):
         read = attrs.evolve(read, spec=without_default_tolerations(read.spec))
     meaning = attrs.asdict(read, filter=lambda field, _: field.name not in NOT_COMPARED)
-    return Reading(meaning, tuple(each.text for each in document.remarks(("", "", ""))))
+    return Reading(meaning, tuple(sorted(document.unknown)))
 
 
 def read(manifest: Json) -> Reading:
@@ -105,9 +105,9 @@ def disagreement(edge: Edge, answer: Answer) -> str:
         return f"accepted, although {answer.body['message']}" if is_invalid and is_read else ""
     if ours.refusal:
         return f"refused: {ours.refusal}"
-    unknown = [each for each in ours.warnings if "no such field" in each and "unknown" not in each]
+    unknown = [each for each in ours.unknown if "unknown" not in each]
     if unknown:
-        return unknown[0]
+        return f"{unknown[0]} is unknown"
     same = OTHER_MEANING.search(edge.change) or ours.meaning == read(answer.body).meaning
     return "" if same else "means something else than the stored object"
 

@@ -309,6 +309,33 @@ def test_against_an_older_baseline_they_only_warn(run: Any) -> None:
     assert ("Write the baseline again" in found.screen, "Write the baseline again" in again.screen) == (True, False)
 
 
+def _with_aliases(*aliases: Object) -> list[Object]:
+    return [workload(pod={"hostAliases": [*aliases]})]
+
+
+def test_an_invalid_field_fails_only_if_it_is_new(run: Any) -> None:
+    """The workload keeps its verdict, and the mistake can be accepted, or move in its list."""
+    flawed, found = _with_aliases({}), run(_with_aliases({}))
+
+    assert (found.code, found.mistakes) == (1, ["fails invalid-field"])
+    assert "PROVED" in {str(each["verdict"]).upper() for each in found.data["cells"]}
+    assert run(flawed, old=[WEB]).code == 1
+    assert run(flawed, "--accept=web:invalid-field").code == 0
+    assert run(_with_aliases({"ip": "192.0.2.1"}, {}), old=flawed).code == 0
+
+
+@pytest.mark.parametrize("command", ["check --cores=1", "drill"])
+def test_an_invalid_field_only_warns_against_a_baseline_without_validation(command: str) -> None:
+    """Against a baseline of this release, it is new."""
+    words = [*command.split(), "-f", "app.yaml", "--event=container-crash"]
+    Path("app.yaml").write_text(as_text(WEB, service()))
+    main([*words, "--json=new.json"])
+    Path("old.json").write_text(Path("new.json").read_text().replace('"validated"', '"other"'))
+    Path("app.yaml").write_text(as_text(*_with_aliases({}), service()))
+
+    assert [main([*words, f"--baseline={each}.json"]) for each in ("old", "new")] == [0, 1]
+
+
 @pytest.mark.parametrize("search", [check, explore])
 def test_in_a_test(search: Any) -> None:
     """A test fails for a mistake unless an annotation accepts it, and a warning is a SpecWarning."""

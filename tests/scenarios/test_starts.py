@@ -80,7 +80,7 @@ def test_a_drill_names_a_quota_that_it_does_not_enforce(ask: Ask, size: str, is_
 @pytest.mark.parametrize(("limits", "code", "is_named"), [((1, 9), 3, True), ((1, 9, 9), 0, True), ((2, 2), 0, False)])
 def test_limits_on_attached_volumes(ask: Ask, limits: tuple[int, ...], code: int, is_named: bool) -> None:
     """They are named if a node can be full, and void the proof if all but one can."""
-    drivers = ([{"name": "ebs.csi.aws.com", "allocatable": {"count": each}}] for each in limits)
+    drivers = ([{"name": "ebs.csi.aws.com", "nodeID": "a", "allocatable": {"count": each}}] for each in limits)
     nodes = (thing("CSINode", f"n{n}", "storage.k8s.io/v1", spec={"drivers": each}) for n, each in enumerate(drivers))
     objects = [DATABASE, default_class(), *nodes]
 

@@ -12,6 +12,7 @@ from clusterproof.checker.inputs.clusters.events.catalogue import CHANGE
 from clusterproof.checker.inputs.clusters.facts.named_objects import pods_in
 from clusterproof.checker.mistakes.wording import some_names
 from clusterproof.checker.reports.answers import alerts, findings
+from clusterproof.checker.results.mistake import VALIDATION_CODES
 from clusterproof.data_classes import frozen
 from clusterproof.models.kubernetes.api.refs import Ref
 from clusterproof.models.kubernetes.manifests.kinds import READERS
@@ -69,7 +70,7 @@ def tried_in(found: ChangeResult) -> Tried:
         unrendered=[ref for ref, each in deployers.items() if not each.rendered or each.rendered.omitted],
         validated=validated,
         unvalidated=[*(ref for ref in own if ref not in validated), *change.unread, *change.uncompared],
-        may_be_refused="refused-update" in rules or bool(change.new.invalid_beside(change.old)),
+        may_be_refused=bool(rules & {"refused-update", *VALIDATION_CODES} or change.new.invalid_beside(change.old)),
         has_names=bool(change.deleted) or not naming.isdisjoint(sent),
         may_lose_names=not rules.isdisjoint({"lost-name", "missing-backend"}),
         rollouts=[*_rollouts(found)],

@@ -630,8 +630,14 @@ drain-pace:
 # --- rules about the input
 
 unknown-field:
-  explanation: The API does not have this field, so it has no effect.
+  explanation: The API does not have this field. kubectl and server-side apply refuse the object, and other tools drop the field.
   container: {livenesProbe: {tcpSocket: {port: 80}}}
+invalid-field:
+  explanation: The API server refuses a value of the wrong type, an unknown choice, or an object that lacks a field.
+  container: {securityContext: {runAsUser: "1000"}}
+removed-api:
+  explanation: The version was removed, or has never had this kind.
+  objects: [{apiVersion: rbac.authorization.k8s.io/v1beta1, kind: Role, metadata: {name: web}}]
 repeated-field:
   explanation: Only the last value counts.
   files: {db.yaml: "apiVersion: v1\nkind: Service\nmetadata: {name: db}\nspec:\n  ports: [{port: 80}]\n  ports: [{port: 81}]"}

@@ -43,6 +43,7 @@ def json_report(result: DrillResult) -> dict[str, Any]:
             *(sentences(*group) for group in joined(result.notes)),
         ],
         "warnings": [*map(note_json, result.notes)],
+        "validated": True,  # a baseline without it cannot tell which invalid fields are new
         "shortage": " ".join(says(*group) for group in joined(result.notes) if group[0].rule == "no-capacity"),
         "findings": [finding.to_json() for finding in all_findings(result.answers)],
         "causes": _causes(result),

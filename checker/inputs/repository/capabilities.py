@@ -26,6 +26,7 @@ from clusterproof.models.kubernetes.manifests.resources import Resource
 from clusterproof.models.kubernetes.manifests.yaml_tree import parse_documents
 
 _API_VERSION = re.compile(r"(?<![\w.-])([\w-]++\.[\w.-]++)/v\d")
+_QUOTED_PRERELEASE = re.compile(r'"([\w.]++/v\d(?:alpha|beta)\d)["/]')
 _UPGRADE = re.compile(r"\.(?:IsUpgrade|IsInstall|Revision)\b")
 _PACKED_VERSION = re.compile(r"-v?\d+\.\d.*")
 
@@ -34,12 +35,14 @@ def traits_of(chart: Path) -> ChartTraits:
     """Search the text of a chart and its subcharts. Finding too much only costs another call of helm."""
     definitions: list[str] = []
     groups: set[str] = set()
+    versions: set[str] = set()
     templates: dict[TemplateName, str] = {}
     asks_for_kinds = notices_upgrades = looks_up = False
     for path, content in _files(chart):
         text = content.decode(errors="replace")
         if "templates" in path.parts or path.name == "values.yaml":
             groups.update(_API_VERSION.findall(text))
+            versions.update(_QUOTED_PRERELEASE.findall(text))
             asks_for_kinds |= ".APIVersions" in text
             notices_upgrades |= bool(_UPGRADE.search(text))
             looks_up |= bool(LOOKUP.search(text))
@@ -49,6 +52,7 @@ def traits_of(chart: Path) -> ChartTraits:
             definitions.append(text)
     return ChartTraits(
         asked_groups=frozenset(groups if asks_for_kinds else ()),
+        asked_versions=frozenset(versions if asks_for_kinds else ()),
         definitions=definitions,
         notices_upgrades=notices_upgrades,
         looks_up=looks_up,

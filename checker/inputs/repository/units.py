@@ -95,6 +95,8 @@ class ChartTraits:
 
     asked_groups: frozenset[str]
     """The API groups for which it may ask `.Capabilities`."""
+    asked_versions: frozenset[str]
+    """The alpha and beta versions that may depend on the answer."""
     definitions: Sequence[str]
     """The files in its crds/ folders."""
     notices_upgrades: bool
@@ -201,6 +203,8 @@ class Rendered:
     """Why it counts as deployed, unless it is an object of Flux or Argo CD."""
     script: Source | None = None
     """The line of the script that deploys it."""
+    skips_validation: bool = False
+    """Whether that line lets the API server drop unknown fields."""
     is_unreached: bool = False
     """Whether it is only a guess, although Flux, Argo CD or a script deploys other units."""
 

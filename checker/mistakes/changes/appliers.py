@@ -11,7 +11,7 @@ from attrs import Factory
 
 from clusterproof.checker.inputs.repository.deployed import Deployed
 from clusterproof.checker.inputs.repository.hooks import ARGO_HOOK, HELM_HOOK, SYNC_OPTIONS
-from clusterproof.checker.inputs.repository.units import Applier, Unit
+from clusterproof.checker.inputs.repository.units import Applier, Rendered, Unit
 from clusterproof.data_classes import frozen
 from clusterproof.models.kubernetes.api.written import WrittenObject
 from clusterproof.models.kubernetes.manifests.resources import Resource
@@ -27,6 +27,7 @@ class Delivery:
     unit: Unit | None = None
     deployer: Resource = Factory(lambda: Resource.empty(""))
     """The Application, Kustomization or HelmRelease of the unit."""
+    rendered: Rendered | None = None
 
     @property
     def tool(self) -> Applier:
@@ -75,6 +76,26 @@ class Delivery:
         return is_own and self.is_updated and not (self.is_forced or self.written.made_by)
 
     @property
+    def may_drop_unknown_fields(self) -> bool:
+        """Whether the input shows a tool that may apply it without them. Server-side apply always refuses them.
+
+        Argo CD does not ask the server for strict validation (argoproj/argo-cd#17135). A HelmRelease keeps the method
+        of its first installation, which was a client-side apply before Helm 4 (fluxcd/helm-controller#1381).
+        """
+        if self.tool == "argocd":
+            is_on_client = not self._options.isdisjoint({"ServerSideApply=false", "Replace=true"})
+            return is_on_client or "ServerSideApply=true" not in self._options
+        if self.tool == "flux-helm":
+            return self.deployer.text("spec", "upgrade", "serverSideApply") not in ("enabled", "true")
+        return self.rendered is not None and self.rendered.skips_validation
+
+    @property
+    def may_choose_api_version(self) -> bool:
+        """Whether its chart may give it another apiVersion in a cluster, or leave it out."""
+        releases = self.rendered.releases if self.rendered else ()
+        return any(self.written.api_version in each.traits.asked_versions for each in releases)
+
+    @property
     def is_patched(self) -> bool:
         """Whether it is updated by a client-side patch, which removes all items of a name if one of them leaves."""
         is_whole = not self._options.isdisjoint({"ServerSideApply=true", "Replace=true"})
@@ -111,7 +132,9 @@ def deliveries(written: Iterable[WrittenObject], folders: Iterable[Deployed]) ->
     found: list[Delivery] = []
     for each in written:
         if own := units.get(each.key[1:]) or units.get((each.kind, "", each.metadata.name)):
-            found.append(Delivery(written=each, unit=own.unit, deployer=own.declared_by or Resource.empty("")))
+            found.append(
+                Delivery(written=each, unit=own.unit, rendered=own, deployer=own.declared_by or Resource.empty(""))
+            )
         else:
             found.append(Delivery(written=each))
     return found

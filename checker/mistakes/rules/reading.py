@@ -12,7 +12,7 @@ from clusterproof.checker.mistakes.rule import ManifestFacts, mistake, warning
 from clusterproof.groups import grouped
 from clusterproof.models.kubernetes.api.operators import LEADER
 from clusterproof.models.kubernetes.api.refs import PART, Ref
-from clusterproof.models.kubernetes.api.remarks import Flaw
+from clusterproof.models.kubernetes.api.remarks import Flaw, Remark
 from clusterproof.models.kubernetes.manifests.routes import routes
 
 QUOTED = "{text}"
@@ -21,12 +21,15 @@ QUOTED = "{text}"
 
 def notes_of_remarks(facts: ManifestFacts, flaw: Flaw) -> Iterator[Note]:
     """What the reader of manifests has noticed, in its own words."""
-    for each in facts.manifests.remarks:
-        if each.flaw is flaw:
-            kind, namespace, name = each.about
-            about = Ref(kind, name, namespace or "default"), Ref(PART, each.part)
-            data = {"text": each.text} if each.port is None else {"text": each.text, "port": each.port}
-            yield Note(objects=about, source=each.source, data=data)
+    return (note_of_remark(each) for each in facts.manifests.remarks if each.flaw is flaw)
+
+
+def note_of_remark(remark: Remark) -> Note:
+    """The note on the object and the field of a remark."""
+    kind, namespace, name = remark.about
+    about = Ref(kind, name, namespace or "default"), Ref(PART, remark.part)
+    data = {"text": remark.text} if remark.port is None else {"text": remark.text, "port": remark.port}
+    return Note(objects=about, source=remark.source, data=data)
 
 
 @mistake(
@@ -71,13 +74,6 @@ def _in_other_namespace(note: Note, spaces: set[str]) -> Note:
     own = note.objects[0].namespace
     data = {**note.data, "namespace": min(spaces) if own == "default" else own}
     return evolve(note, case="namespace", data=data, origin=Basis.ASSUMED)
-
-
-@mistake("Kubernetes drops a field", QUOTED, "Correct the name or the indentation of the field, or remove the field.")
-def unknown_field(facts: ManifestFacts) -> Iterator[Note]:
-    """Those that would change the answers come first."""
-    yield from notes_of_remarks(facts, Flaw.MISSPELT_FIELD)
-    yield from notes_of_remarks(facts, Flaw.UNKNOWN_FIELD)
 
 
 @mistake("A field is given twice", QUOTED, "Remove one of the two fields.")

@@ -12,8 +12,9 @@ from clusterproof.checker.mistakes.rules import (
     releases,
     resources,
     selectors,
+    validation,
 )
 
 OF_ONE_VERSION: Sequence[Rule[ManifestFacts]] = rules_in(
-    certificates, selectors, policies, reading, resources, releases, ports, cold_starts
+    certificates, selectors, policies, validation, reading, resources, releases, ports, cold_starts
 )

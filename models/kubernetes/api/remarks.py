@@ -1,4 +1,4 @@
-"""What the reader noticed about an object that Kubernetes accepts."""
+"""What the reader noticed about an object that it could read."""
 
 from __future__ import annotations
 
@@ -12,8 +12,10 @@ class Flaw(Enum):
     """The kinds of remarks."""
 
     MISSPELT_FIELD = auto()
-    """Kubernetes drops the field, and the model would read it if it were spelt or indented correctly."""
+    """Kubernetes would know the field if it were spelt or indented correctly."""
     UNKNOWN_FIELD = auto()
+    INVALID_FIELD = auto()
+    REMOVED_API = auto()
     REPEATED_FIELD = auto()
     REPEATED_OBJECT = auto()
     DOUBTFUL_VALUE = auto()
@@ -32,6 +34,8 @@ class Remark:
     port: int | str | None = None
     """For MISSING_PORT, the one that the route names."""
     text: str
+    is_refused: bool = False
+    """Whether the object is deployed, and `kubectl apply` certainly fails for it."""
     about: tuple[str, str, str] = ("", "", "")
     """The kind, namespace and name of the object."""
 

@@ -11,6 +11,7 @@ from pathlib import Path
 from clusterproof.data_classes import frozen
 from clusterproof.models.kubernetes.api import CustomResource, Source
 from clusterproof.models.kubernetes.api.rest.custom_validation import unchecked_fields
+from clusterproof.models.kubernetes.api.rest.kinds import served_kinds
 from clusterproof.models.kubernetes.api.rest.schemas import Schema
 from clusterproof.models.kubernetes.custom.schema_values import read_schema, read_value
 from clusterproof.models.kubernetes.manifests.document import Document
@@ -55,7 +56,7 @@ class CustomResourceDefinition:
             advice = "check this operator with clusterproof.operators.operator_system, which models them"
             top.required_fields("metadata", "").fail("finalizers", f"are not modelled for a CustomController; {advice}")
         spec = read_value(top, "spec", self.spec)
-        top.close(("status",))
+        top.close()
         return CustomResource(kind=self.kind, metadata=metadata, spec=spec, source=top.source)
 
 
@@ -70,7 +71,7 @@ def load_crd(path: str | Path) -> CustomResourceDefinition:
 def read_crd(text: str, file: str) -> CustomResourceDefinition:
     """The only CustomResourceDefinition in a text. file: its name in errors."""
     found = parse_documents(text, file)
-    document = Document(file, KIND, strict=True)
+    document = Document(file, KIND, strict=True, schema=served_kinds()[API_VERSION, KIND].recorded_schema)
     definitions = [each for each in found if text_at(each, "kind") == KIND] or found
     if len(definitions) != 1:
         raise ManifestError(file, 1, "file", f"holds {len(found)} documents; write one {KIND}")
@@ -95,8 +96,8 @@ def _read_definition(top: Fields) -> CustomResourceDefinition:
         top.required_fields("metadata", "").fail("name", f"must be {plural}.{group}: spec.names.plural and spec.group")
     scope = spec.required_choice("scope", ("Namespaced", "Cluster"), "Namespaced or Cluster")
     version, schema = _read_stored_version(spec)
-    spec.close(("conversion", "preserveUnknownFields"))
-    top.close(("status",))
+    spec.close()
+    top.close()
     return CustomResourceDefinition(
         group=group,
         version=version,
@@ -134,7 +135,7 @@ def _read_stored_version(spec: Fields) -> tuple[str, Schema]:
             schema.note("openAPIV3Schema", f"has a rule or format for {path} that is not modelled")
         schema.close()
         version.ignore("subresources", "additionalPrinterColumns", "deprecated", "deprecationWarning")
-        version.close(("selectableFields",))
+        version.close()
     if stored is None:
         spec.fail("versions", "no version is stored; write storage: true at one")
     return stored

@@ -58,9 +58,7 @@ def read_value(parent: Fields, name: str, schema: Schema) -> Json:
         unknown = []  # they follow from the wrong type
     for path in unknown:  # the API server would drop it, and the controller would never see it
         *above, last = _parts(path)[1:]
-        for each in above:
-            schema = schema.items if schema.type == "array" else schema.field(each)
-        _fail(parent, path, f"Kubernetes has no such field here{did_you_mean(last, schema.fields)}")
+        _fail(parent, path, f"Kubernetes has no such field here{did_you_mean(last, schema.at(above).fields)}")
     if cause is not None:
         said = cause.message.replace(f"{cause.field} in body ", "")
         _fail(parent, cause.field, f"{said}; write what the schema of the CustomResourceDefinition asks for")

@@ -71,7 +71,7 @@ def read_autoscaler(top: Fields) -> HorizontalPodAutoscaler:
     )
     target.close()
     spec.close()
-    top.close(("status",))
+    top.close()
     return autoscaler
 
 
@@ -104,7 +104,7 @@ def _read_metrics(spec: Fields) -> tuple[tuple[CpuMetric, ...], tuple[str, ...]]
             source.close()
         else:
             others.append(name if kind == "Resource" else kind)
-        metric.close(METRIC_FIELDS.values())
+        metric.close()
     if not found and not others:
         found.append(CpuMetric(average_utilization=defaults.CPU_UTILIZATION))
     return tuple(found), tuple(others)
@@ -157,7 +157,7 @@ def _read_rules(behavior: Fields, name: str, default: ScalingRules) -> ScalingRu
         rules.choice("selectPolicy", ("Max", "Min", "Disabled"), None),
         rules.integer("stabilizationWindowSeconds", None, minimum=0, maximum=MAX_WINDOW_SECONDS),
     )
-    rules.close(("tolerance",))
+    rules.close()
     return read
 
 

@@ -64,7 +64,7 @@ def read_container(fields: Fields, *, init: bool = False) -> Container:
         is_server=is_server(name, image, command, arguments),
         restart_policy=restart_policy,
     )
-    fields.close(ledger.CONTAINER)
+    fields.close()
     return container
 
 
@@ -117,7 +117,7 @@ def _read_resources(container: Fields) -> tuple[dict[str, int], dict[str, int]]:
             resources.fail("requests", f"the {resource} request exceeds its limit; write at most the limit")
         if (is_extended(resource) or resource.startswith(HUGE_PAGES)) and limits.get(resource) != amount:
             resources.fail("requests", f"{resource} cannot be overcommitted; write the same amount under limits")
-    resources.close(ledger.RESOURCES)
+    resources.close()
     return {**limits, **given}, limits
 
 
@@ -199,7 +199,7 @@ def _read_value_from(variable: Fields, name: str) -> ConfigMapKeyRef | None:
             optional=fields.boolean("optional", default=False),
         )
         fields.close()
-    value_from.close(ledger.VALUE_FROM)
+    value_from.close()
     return reference
 
 
@@ -213,5 +213,5 @@ def _read_env_from(container: Fields) -> tuple[str, ...]:
             if not config_map.boolean("optional", default=False):
                 names.append(name)
             config_map.close()
-        fields.close(ledger.fields_below(ledger.CONTAINER, "envFrom"))
+        fields.close()
     return tuple(names)

@@ -31,7 +31,7 @@ def read_disruption_budget(top: Fields) -> PodDisruptionBudget:
     if budget.min_available is not None and budget.max_unavailable is not None:
         spec.fail("maxUnavailable", "may not be given together with minAvailable; remove one of them")
     spec.close()
-    top.close(("status",))
+    top.close()
     return budget
 
 

@@ -9,6 +9,7 @@ from attrs import evolve, field
 from clusterproof.data_classes import define
 from clusterproof.models.kubernetes.api import Source
 from clusterproof.models.kubernetes.api.remarks import Flaw, Remark
+from clusterproof.models.kubernetes.api.rest.schemas import ANYTHING, Schema
 from clusterproof.models.kubernetes.manifests.errors import one_line, shortened
 
 
@@ -20,36 +21,32 @@ class Document:
     title: str = ""
     """The kind and name of the object, as far as they are known."""
     strict: bool = False
-    """Whether an unknown field is an error. The API server drops such a field, but kind refuses it."""
+    """Whether an unknown field is an error. Otherwise, `validation/` judges it."""
     kubernetes_version: str = ""
     """The version whose API server gets the object; empty if it has accepted the object already."""
     not_modelled: dict[str, object] = field(init=False, factory=dict)
     """The values of the fields that are not modelled, by their path."""
-    read_names: set[str] = field(init=False, factory=set)
-    """The names of all fields that the readers asked for, anywhere in the object."""
+    schema: Schema = ANYTHING
+    """Says which of the fields that no reader asks for exist."""
+    unknown: set[str] = field(init=False, factory=set)
+    """The paths of those that do not."""
     invalid_in_pods: list[tuple[str, str]] = field(init=False, factory=list)
     """The path of a template's spec, and a rule that its pods break."""
     _notes: list[tuple[int, str]] = field(init=False, factory=list)
-    _remarks: dict[Remark, str] = field(init=False, factory=dict)
-    """Each remark, with the name of the field that was probably meant instead of an unknown one."""
+    _remarks: dict[Remark, None] = field(init=False, factory=dict)
 
     def note(self, line: int, path: str, remark: str) -> None:
         """Record that a field is not modelled, as one sentence with its place."""
-        self._notes.append((line, one_line(f"{Source(self.file, line)}: {self._sentence(path, remark)}")))
+        self._notes.append((line, one_line(f"{Source(self.file, line)}: {self.sentence(path, remark)}")))
 
-    def warn(self, line: int, path: str, remark: str, flaw: Flaw = Flaw.DOUBTFUL_VALUE, meant: str = "") -> None:
+    def warn(self, line: int, path: str, remark: str, flaw: Flaw = Flaw.DOUBTFUL_VALUE) -> None:
         """Record that a valid field is probably a mistake."""
-        text = one_line(self._sentence(path, remark))
-        self._remarks[Remark(flaw=flaw, part=path, source=Source(self.file, line), text=text)] = meant
+        text = self.sentence(path, remark)
+        self._remarks[Remark(flaw=flaw, part=path, source=Source(self.file, line), text=text)] = None
 
-    def warn_of_unknown(self, line: int, path: str, meant: str, hint: str) -> None:
-        """Record a field that Kubernetes drops. meant: the name of the field that the user probably wants."""
-        self.warn(
-            line, path, f"has no effect, because Kubernetes has no such field here{hint}", Flaw.UNKNOWN_FIELD, meant
-        )
-
-    def _sentence(self, path: str, remark: str) -> str:
-        return f"{shortened(self.title)} {shortened(path)} {remark}{'' if remark.endswith('?') else '.'}"
+    def sentence(self, path: str, remark: str) -> str:
+        """A remark on a field, with the name of the object."""
+        return one_line(f"{shortened(self.title)} {shortened(path)} {remark}{'' if remark.endswith('?') else '.'}")
 
     def notes(self) -> Iterator[str]:
         """The notes, in the order of the lines."""
@@ -57,5 +54,4 @@ class Document:
 
     def remarks(self, about: tuple[str, str, str]) -> Iterator[Remark]:
         """The warnings, in the order of the lines. about: the kind, namespace and name of the object."""
-        for each, meant in sorted(self._remarks.items(), key=lambda pair: pair[0].source.line):
-            yield evolve(each, about=about, flaw=Flaw.MISSPELT_FIELD if meant in self.read_names else each.flaw)
+        return (evolve(each, about=about) for each in sorted(self._remarks, key=lambda each: each.source.line))

@@ -2,7 +2,7 @@
 
     fields = Fields.of(node, "spec", document)
     replicas = fields.integer("replicas", 1, minimum=0)
-    fields.close(known=("revisionHistoryLimit",))
+    fields.close()
 
 A missing or null field gives the default, as in the API.
 """
@@ -66,9 +66,7 @@ class Fields:
 
     def place(self, name: str) -> str:
         """The full path of a field."""
-        if not _PLAIN_KEY.fullmatch(name):
-            return f'{self.path}["{name}"]'
-        return f"{self.path}.{name}" if self.path else name
+        return path_below(self.path, name)
 
     def line_of(self, name: str) -> int:
         """The line of a field's key, or of the mapping if the field is missing."""
@@ -286,37 +284,35 @@ class Fields:
         """Ignore fields without any effect, such as a description."""
         self._asked.update(names)
 
-    def close(self, known: Iterable[str] = (), under: str = "") -> None:
-        """Report the known fields that were not read as not modelled, and the unknown fields, which Kubernetes drops.
+    def close(self, known: Collection[str] = ()) -> None:
+        """Report the fields that were not read as not modelled. known: the names, for a document without a schema."""
+        for name in (each for each in self.names() if each not in self._asked):
+            schema = self.document.schema.at(re.findall(r"\w+", self.path))
+            if name in known or name in schema.fields or name in schema.other_fields:
+                if not _is_empty(node := self.node.entries[name].node) and not _is_default(name, node):
+                    self.note(name, "is not modelled")
+            elif self.document.strict:
+                hint = did_you_mean(name, {*known, *schema.fields, *self._asked})
+                self.fail(name, f"Kubernetes has no such field here{hint or '; remove it'}")
+            else:
+                self.document.unknown.add(self.place(name))
 
-        under: the field under which an unknown field probably belongs, if no known name is similar.
-        """
-        known = frozenset(known)
-        self.document.read_names |= self._asked
-        for name in self.names():
-            if name in self._asked:
-                continue
-            if name not in known:
-                self._unknown(name, _most_similar(name, known | self._asked), under)
-            elif not _is_empty(node := self.node.entries[name].node) and not _is_default(name, node):
-                self.note(name, "is not modelled")
 
-    def _unknown(self, name: str, similar: str, under: str) -> None:
-        hint = f"; did you mean {similar}?" if similar else under and f"; write it under {under}"
-        if name in self.document.read_names and similar not in self._asked and not under:
-            similar, hint = name, "; check its indentation"
-        if self.document.strict:
-            self.fail(name, f"Kubernetes has no such field here{hint or '; remove it'}")
-        self.document.warn_of_unknown(self.line_of(name), self.place(name), similar or under or name, hint)
+def path_below(path: str, name: str) -> str:
+    """The path of a field of the mapping at a path."""
+    if not _PLAIN_KEY.fullmatch(name):
+        return f'{path}["{name}"]'
+    return f"{path}.{name}" if path else name
 
 
 def did_you_mean(word: str, candidates: Iterable[str]) -> str:
     """The most similar candidate as the end of a message; empty if none is similar."""
-    similar = _most_similar(word, candidates)
+    similar = most_similar(word, candidates)
     return f"; did you mean {similar}?" if similar else ""
 
 
-def _most_similar(word: str, candidates: Iterable[str]) -> str:
+def most_similar(word: str, candidates: Iterable[str]) -> str:
+    """The most similar candidate; empty if none is similar."""
     if len(word) > _MAX_WORD_LENGTH:  # the time for the comparison grows with the square of the length
         return ""
     by_lower = {candidate.lower(): candidate for candidate in sorted(candidates)}

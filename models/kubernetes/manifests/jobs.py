@@ -44,7 +44,7 @@ def read_job(top: Fields) -> Job:
     job = _read_job_spec(top.required_fields("spec", _SPEC_HINT), metadata, top.source)
     if job.indexed or job.selector is None:  # the name becomes the host name of the pods, or a label
         (DNS_LABEL if job.indexed else LABEL_VALUE).check(top.fields_or_empty("metadata"), "name", metadata.name)
-    top.close(("status",))
+    top.close()
     return job
 
 
@@ -76,7 +76,7 @@ def _read_job_spec(spec: Fields, metadata: ObjectMeta, source: Source) -> Job:
     manager = spec.text("managedBy", "")
     if manager not in ("", OWN_CONTROLLER):
         spec.note("managedBy", "is not modelled: this Job is assumed to use the built-in controller")
-    spec.close(("scheduling",))
+    spec.close()
     return job
 
 
@@ -251,7 +251,7 @@ def read_cron_job(top: Fields) -> CronJob:
     if cron_job.time_zone not in ("", "UTC", "Etc/UTC"):
         spec.note("timeZone", "is taken as UTC")
     spec.close()
-    top.close(("status",))
+    top.close()
     return cron_job
 
 

@@ -1,4 +1,4 @@
-"""The readers for each kind, and the kinds that exist in closed API groups.
+"""The readers for each kind.
 
 Source: https://kubernetes.io/docs/reference/kubernetes-api/ and
 https://kubernetes.io/docs/reference/using-api/deprecation-guide/
@@ -11,6 +11,8 @@ from types import MappingProxyType
 
 from clusterproof.models.kubernetes.api.manifests import ModelledObject
 from clusterproof.models.kubernetes.api.other import OtherObject
+from clusterproof.models.kubernetes.api.rest.kinds import built_in_kinds, served_kinds
+from clusterproof.models.kubernetes.api.rest.schemas import built_in
 from clusterproof.models.kubernetes.manifests.autoscalers import read_autoscaler
 from clusterproof.models.kubernetes.manifests.config_maps import read_config_map, read_secret
 from clusterproof.models.kubernetes.manifests.disruption_budgets import read_disruption_budget
@@ -72,60 +74,8 @@ REMOVED = {
 }
 """The release that removed an API and the apiVersion that replaces it, by apiVersion and kind."""
 
-CLOSED_GROUPS = {
-    "apps/v1": ("ControllerRevision", "DaemonSet", "Deployment", "ReplicaSet", "StatefulSet"),
-    "batch/v1": ("CronJob", "Job"),
-    "policy/v1": ("Eviction", "PodDisruptionBudget"),
-    "v1": (
-        "Binding",
-        "ComponentStatus",
-        "ConfigMap",
-        "Endpoints",
-        "Event",
-        "LimitRange",
-        "List",
-        "Namespace",
-        "Node",
-        "PersistentVolume",
-        "PersistentVolumeClaim",
-        "Pod",
-        "PodTemplate",
-        "ReplicationController",
-        "ResourceQuota",
-        "Secret",
-        "Service",
-        "ServiceAccount",
-    ),
-}
-"""Groups that no CustomResourceDefinition can extend, so an unknown kind is a mistake."""
-
-CLUSTER_SCOPED = frozenset(
-    {
-        "APIService",
-        "CertificateSigningRequest",
-        "ClusterRole",
-        "ClusterRoleBinding",
-        "CSIDriver",
-        "CSINode",
-        "CustomResourceDefinition",
-        "FlowSchema",
-        "GatewayClass",
-        "IngressClass",
-        "MutatingAdmissionPolicy",
-        "MutatingAdmissionPolicyBinding",
-        "MutatingWebhookConfiguration",
-        "Namespace",
-        "Node",
-        "PersistentVolume",
-        "PriorityClass",
-        "PriorityLevelConfiguration",
-        "RuntimeClass",
-        "StorageClass",
-        "ValidatingAdmissionPolicy",
-        "ValidatingAdmissionPolicyBinding",
-        "ValidatingWebhookConfiguration",
-        "VolumeAttachment",
-    }
+CLUSTER_SCOPED = frozenset(each.kind for each in built_in_kinds() if not each.namespaced).union(
+    ("GatewayClass", "MutatingAdmissionPolicy", "MutatingAdmissionPolicyBinding")
 )
 
 
@@ -144,6 +94,10 @@ def read_object(top: Fields, custom: Readers = MappingProxyType({})) -> Modelled
     api_version = top.required_text("apiVersion", f"write {_usual_version(kind)}")
     if api_version.startswith("kustomize.config.k8s.io/"):
         top.fail("kind", "is a kustomization and not a manifest; write -k DIRECTORY to check what it makes")
+    # The readers of custom kinds rely on the schema only for the metadata, the selector and the template of pods.
+    top.document.schema = (
+        served_kinds().get((api_version, kind), served_kinds()["apps/v1", "Deployment"]).recorded_schema
+    )
     reader = custom.get((api_version, kind)) or READERS.get((api_version, kind))
     if reader is not None:
         return reader(top)
@@ -153,9 +107,8 @@ def read_object(top: Fields, custom: Readers = MappingProxyType({})) -> Modelled
 
 
 def _usual_version(kind: str) -> str:
-    versions = [version for version, kinds in CLOSED_GROUPS.items() if kind in kinds]
-    versions += [version for version, each in READERS if each == kind]
-    return f"apiVersion: {versions[-1]}" if versions else "for example apiVersion: apps/v1"
+    versions = [each.api_version for each in built_in_kinds() if each.kind == kind]
+    return f"apiVersion: {versions[0]}" if versions else "for example apiVersion: apps/v1"
 
 
 def _check_kind(top: Fields, api_version: str, kind: str) -> None:
@@ -163,7 +116,7 @@ def _check_kind(top: Fields, api_version: str, kind: str) -> None:
     if (api_version, kind) in REMOVED:
         release, instead = REMOVED[api_version, kind]
         top.fail("apiVersion", f"{api_version} {kind} was removed in Kubernetes {release}; write apiVersion: {instead}")
-    kinds = CLOSED_GROUPS.get(api_version, ())
+    kinds = [each["kind"] for each in built_in()["resources"].get(api_version, ())]
     may_be_custom = "." in api_version.rpartition("/")[0]
     if may_be_custom or kind in kinds:
         return

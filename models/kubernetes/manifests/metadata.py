@@ -7,7 +7,6 @@ from __future__ import annotations
 
 from clusterproof.models.kubernetes.api import ObjectMeta
 from clusterproof.models.kubernetes.api.yaml_nodes import MapNode, Node, ScalarNode
-from clusterproof.models.kubernetes.decisions.admission import ledger
 from clusterproof.models.kubernetes.manifests.fields import Fields
 from clusterproof.models.kubernetes.manifests.names import DNS_LABEL, DNS_SUBDOMAIN, Syntax, read_labels
 
@@ -29,7 +28,7 @@ def read_metadata(top: Fields, *, syntax: Syntax = DNS_SUBDOMAIN, namespaced: bo
         annotations=metadata.text_map("annotations"),
         finalizers=metadata.texts("finalizers"),
     )
-    metadata.close(ledger.POD_METADATA)  # all kinds have the same metadata
+    metadata.close()
     return read
 
 
@@ -71,5 +70,5 @@ def read_template_metadata(template: Fields) -> tuple[dict[str, str], dict[str, 
     metadata = template.fields_or_empty("metadata")
     labels = read_labels(metadata, "labels")
     annotations = metadata.text_map("annotations")
-    metadata.close(ledger.POD_METADATA)
+    metadata.close()
     return labels, annotations

@@ -15,7 +15,7 @@ from clusterproof.models.kubernetes.api import Container, Pod, PodSpec, PodTempl
 from clusterproof.models.kubernetes.api.quantity import HUGE_PAGES
 from clusterproof.models.kubernetes.api.starts import Stated
 from clusterproof.models.kubernetes.api.written import plain
-from clusterproof.models.kubernetes.decisions.admission.ledger import POD_METADATA, POD_SPEC, RESOURCES, gates_of_fields
+from clusterproof.models.kubernetes.decisions.admission.ledger import POD_METADATA, POD_SPEC, gates_of_fields
 from clusterproof.models.kubernetes.decisions.admission.pod_validation import Amounts, container_requests
 from clusterproof.models.kubernetes.decisions.admission.priority import SYSTEM_PRIORITIES
 from clusterproof.models.kubernetes.decisions.failing_starts import verify_run_as_non_root
@@ -45,7 +45,7 @@ def read_pod(top: Fields) -> Pod:
     spec = top.required_fields("spec", "write the pod's spec with its containers")
     pod = Pod(metadata=metadata, spec=_read_spec(spec, metadata.annotations), source=top.source)
     refuse_invalid_pod(spec, pod.spec, metadata.labels)
-    top.close(("status",))
+    top.close()
     return pod
 
 
@@ -108,7 +108,7 @@ def _read_spec(spec: Fields, annotations: Mapping[str, str], made_claims: Collec
     all_fields = (*spec.items("containers"), *spec.items("initContainers"))
     for fields, container in zip(all_fields, (*containers, *init_containers), strict=True):
         check_pre_stop_sleep(fields, container.pre_stop_sleep_seconds, read.termination_grace_period_seconds)
-    spec.close(POD_SPEC)
+    spec.close()
     spec.fields_or_empty("os").choice("name", ("linux", "windows"), None)  # only validated, so it comes after `close`
     written = plain(spec.node)
     written = written if isinstance(written, dict) else {}
@@ -213,7 +213,7 @@ def _read_pod_resources(spec: Fields) -> tuple[Amounts, Amounts]:
     """The pod-level requests and limits as they are written. Older versions drop them, whatever they are."""
     resources = spec.fields_or_empty("resources")
     requests, limits = read_resource_amounts(resources, "requests"), read_resource_amounts(resources, "limits")
-    resources.close(RESOURCES)
+    resources.close()
     return requests, limits
 
 

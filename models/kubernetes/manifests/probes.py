@@ -38,7 +38,7 @@ def read_probe(container: Fields, name: str) -> Probe | None:
     )
     if name != "readinessProbe" and probe.success_threshold != 1:
         fields.fail("successThreshold", f"must be 1 in a {name}; write 1 or remove it")
-    fields.close(ledger.PROBE)
+    fields.close()
     return probe
 
 
@@ -51,13 +51,13 @@ def _read_handler(fields: Fields) -> tuple[str, int | str | None, str]:
     if name == "grpc":
         grpc_port = handler.required_integer("port", minimum=1, maximum=65535)
         service = handler.text("service", "")
-        handler.close(ledger.fields_below(ledger.PROBE, name))
+        handler.close()
         return name, grpc_port, service
     port = read_port(handler, "port")
     if port is None:
         handler.fail("port", "is missing; write a number or the name of a container port")
     path = handler.text("path", "") or "/" if name == "httpGet" else ""
-    handler.close(ledger.fields_below(ledger.PROBE, name))
+    handler.close()
     return name, port, path
 
 
@@ -93,8 +93,8 @@ def read_pre_stop_sleep(container: Fields) -> tuple[int | None, bool]:
     if pre_stop is not None:
         is_action = one_of(pre_stop, sorted(ledger.HOOK)) == "sleep"
         seconds = _read_sleep(pre_stop)
-        pre_stop.close(ledger.HOOK)
-    lifecycle.close(ledger.fields_below(ledger.CONTAINER, "lifecycle"))
+        pre_stop.close()
+    lifecycle.close()
     return seconds, is_action
 
 

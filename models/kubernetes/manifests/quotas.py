@@ -30,7 +30,7 @@ def read_resource_quota(top: Fields) -> ResourceQuota:
         source=top.source,
     )
     spec.close()
-    top.close(("status",))
+    top.close()
     return quota
 
 

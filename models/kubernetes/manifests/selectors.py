@@ -26,7 +26,7 @@ def read_label_selector(parent: Fields, name: str) -> LabelSelector | None:
     match_expressions = tuple(
         read_requirement(expression, LABEL_OPERATORS) for expression in fields.items("matchExpressions")
     )
-    fields.close(under="matchLabels")
+    fields.close()
     return LabelSelector(match_labels=match_labels, match_expressions=match_expressions)
 
 

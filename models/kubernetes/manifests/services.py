@@ -20,21 +20,6 @@ TYPES = ("ClusterIP", "NodePort", "LoadBalancer", "ExternalName")
 NODE_PORTS = range(30000, 32768)
 """The API server's default --service-node-port-range."""
 
-NOT_MODELLED = (
-    "allocateLoadBalancerNodePorts",
-    "clusterIPs",
-    "externalIPs",
-    "healthCheckNodePort",
-    "ipFamilies",
-    "ipFamilyPolicy",
-    "loadBalancerClass",
-    "loadBalancerIP",
-    "loadBalancerSourceRanges",
-    "sessionAffinity",
-    "sessionAffinityConfig",
-    "trafficDistribution",
-)
-
 
 def read_service(top: Fields) -> Service:
     """A Service with its defaults. A missing node port stays None, because the API server would choose one."""
@@ -64,8 +49,8 @@ def read_service(top: Fields) -> Service:
         spec.fail("clusterIP", f"a headless Service cannot be a {kind}; write type: ClusterIP or remove clusterIP")
     if kind in ("ClusterIP", "ExternalName") and spec.text("externalTrafficPolicy", "") and not spec.has("externalIPs"):
         spec.fail("externalTrafficPolicy", f"means nothing for a {kind} Service; remove it or write type: NodePort")
-    spec.close(NOT_MODELLED)
-    top.close(("status",))
+    spec.close()
+    top.close()
     return service
 
 
@@ -125,5 +110,5 @@ def _read_port(fields: Fields, kind: str) -> ServicePort:
         target_port=target_port or port,
         node_port=node_port or None,
     )
-    fields.close(("appProtocol",))
+    fields.close()
     return read

@@ -48,7 +48,7 @@ def read_stateful_set(top: Fields) -> StatefulSet:
         source=top.source,
     )
     spec.close()
-    top.close(("status",))
+    top.close()
     return stateful_set
 
 
@@ -119,7 +119,7 @@ def read_daemon_set(top: Fields) -> DaemonSet:
         source=top.source,
     )
     spec.close()
-    top.close(("status",))
+    top.close()
     return daemon_set
 
 

@@ -59,7 +59,7 @@ def read_claim(top: Fields) -> PersistentVolumeClaim:
     """A PersistentVolumeClaim."""
     metadata = read_metadata(top)
     claim = _read_claim_spec(top, metadata)
-    top.close(("status",))
+    top.close()
     return claim
 
 
@@ -71,7 +71,7 @@ def read_claim_templates(spec: Fields) -> tuple[PersistentVolumeClaim, ...]:
         name = metadata.required_text("name", "write the claim's name")
         claims.append(_read_claim_spec(fields, ObjectMeta(name=name)))
         fields.ignore("apiVersion", "kind")
-        fields.close(("status",))
+        fields.close()
     return tuple(claims)
 
 
@@ -81,7 +81,7 @@ def _read_claim_spec(top: Fields, metadata: ObjectMeta) -> PersistentVolumeClaim
     amounts = read_resource_amounts(resources, "requests", rounded_amount)
     if amounts.get("storage", 0) <= 0:
         resources.fail("requests", "has no storage; write for example requests: {storage: 1Gi}")
-    resources.close(("limits",))
+    resources.close()
     claim = PersistentVolumeClaim(
         metadata=metadata,
         access_modes=_read_access_modes(spec),
@@ -93,7 +93,7 @@ def _read_claim_spec(top: Fields, metadata: ObjectMeta) -> PersistentVolumeClaim
         gates=gates_of_fields(plain(spec.node), CLAIM_SPEC),
         source=top.source,
     )
-    spec.close(CLAIM_SPEC)
+    spec.close()
     return claim
 
 
@@ -145,8 +145,8 @@ def read_volume(top: Fields) -> PersistentVolume:
         source=top.source,
     )
     spec.ignore("persistentVolumeReclaimPolicy", *VOLUME_SOURCES)
-    spec.close(("mountOptions", "volumeAttributesClassName", "volumeMode"))
-    top.close(("status",))
+    spec.close()
+    top.close()
     return volume
 
 

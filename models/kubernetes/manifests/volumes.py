@@ -39,14 +39,14 @@ def with_volumes(read: PodSpec, spec: Fields, made_claims: Collection[str]) -> P
         projected = volume.fields_or_empty("projected")
         for source in projected.items("sources"):
             config_maps += _read_config_map_source(source)
-            source.close(ledger.PROJECTION)
-        projected.close(ledger.fields_below(ledger.VOLUME, "projected"))
+            source.close()
+        projected.close()
         claim = volume.fields("persistentVolumeClaim")
         if claim is not None:
             claims.append(claim.required_text("claimName", "write the name of the PersistentVolumeClaim"))
             claim.ignore("readOnly")
             claim.close()
-        volume.close(ledger.VOLUME)
+        volume.close()
     return evolve(
         read,
         config_map_volumes=tuple(dict.fromkeys(config_maps)),
@@ -62,5 +62,5 @@ def _read_config_map_source(volume: Fields) -> list[str]:
         return []
     name = fields.required_text("name", "write the ConfigMap's name")
     optional = fields.boolean("optional", default=False)
-    fields.close(ledger.fields_below(ledger.VOLUME, "configMap"))
+    fields.close()
     return [] if optional or name == ROOT_CERTIFICATE else [name]

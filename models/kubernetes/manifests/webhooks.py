@@ -27,7 +27,7 @@ def read_namespace(top: Fields) -> Namespace:
     spec = top.fields_or_empty("spec")
     spec.ignore("finalizers")
     spec.close()
-    top.close(("status",))
+    top.close()
     return Namespace(metadata=metadata, source=top.source)
 
 

@@ -61,7 +61,7 @@ def read_deployment(top: Fields) -> Deployment:
         name = "progressDeadlineSeconds" if spec.has("progressDeadlineSeconds") else "minReadySeconds"
         spec.fail(name, "progressDeadlineSeconds must exceed minReadySeconds; write a longer deadline")
     spec.close()
-    top.close(("status",))
+    top.close()
     return deployment
 
 
@@ -96,7 +96,7 @@ def read_replica_set(top: Fields) -> ReplicaSet:
     spec = top.required_fields("spec", SPEC_HINT)
     replica_set = read_replicated_workload(ReplicaSet, metadata, spec, top.source)
     spec.close()
-    top.close(("status",))
+    top.close()
     return replica_set
 
 

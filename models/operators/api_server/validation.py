@@ -21,29 +21,12 @@ from clusterproof.models.kubernetes.manifests.errors import ManifestError
 from clusterproof.models.kubernetes.manifests.fields import Fields
 from clusterproof.models.kubernetes.manifests.immutable_fields import IMMUTABLE_FIELDS
 from clusterproof.models.kubernetes.manifests.kinds import READERS
-from clusterproof.models.kubernetes.manifests.names import (
-    DNS_LABEL,
-    DNS_SUBDOMAIN,
-    LABEL_KEY,
-    LABEL_VALUE,
-    PATH_SEGMENT,
-    SERVICE_NAME,
-)
+from clusterproof.models.kubernetes.manifests.validation.rules import RULES, finalizer_causes, metadata_causes
 from clusterproof.models.kubernetes.manifests.yaml_tree import parse_documents
 
 _VERSION = "1.34"
-_NAMES = {"Namespace": DNS_LABEL, "Service": SERVICE_NAME, "StatefulSet": DNS_LABEL} | dict.fromkeys(
-    ("ClusterRole", "ClusterRoleBinding", "Event", "PodDisruptionBudget", "Role", "RoleBinding"), PATH_SEGMENT
-)
-_STANDARD_FINALIZERS = ("kubernetes", "orphan", "foregroundDeletion")
 _ANY_FINALIZER = ("Lease", "PodDisruptionBudget")
 """The kinds whose finalizers need no domain."""
-_SECRET_KEYS = {
-    "kubernetes.io/dockercfg": (".dockercfg",),
-    "kubernetes.io/dockerconfigjson": (".dockerconfigjson",),
-    "kubernetes.io/ssh-auth": ("ssh-privatekey",),
-    "kubernetes.io/tls": ("tls.crt", "tls.key"),
-}
 _IMMUTABLE_IN_JOB = ("selector", "completionMode", "podFailurePolicy", "backoffLimitPerIndex", "successPolicy")
 _MUTABLE_IN_POD = ("activeDeadlineSeconds", "schedulingGates", "tolerations")
 _MUTABLE_IN_SUSPENDED_JOB = ("affinity", "nodeSelector", "schedulingGates", "tolerations")
@@ -51,13 +34,13 @@ _MUTABLE_IN_SUSPENDED_JOB = ("affinity", "nodeSelector", "schedulingGates", "tol
 
 def causes_of(kind: Kind, new: Body, old: Body | None, subresource: str) -> list[Cause]:
     """The reasons why an object may not be stored; empty if it is valid."""
-    causes = list(_metadata_causes(kind, new["metadata"]))
+    causes = list(metadata_causes(kind, new["metadata"]))
     if old is not None:
         causes += _metadata_update_causes(new["metadata"], old["metadata"])
     if kind.is_custom:
         return [*causes, *schema_causes(new, old, kind.schema)]
     if kind.kind not in _ANY_FINALIZER and (kind.kind, subresource) != ("CronJob", "status"):
-        causes += _finalizer_causes(new["metadata"].get("finalizers", []))
+        causes += finalizer_causes(new["metadata"].get("finalizers", []))
     if causes or subresource == "status":
         return causes
     text = _content(new)
@@ -69,38 +52,6 @@ def causes_of(kind: Kind, new: Body, old: Body | None, subresource: str) -> list
                 causes.append(_immutable(kind, field.path, new))
         causes += _UPDATE_RULES[kind.kind](new, old) if kind.kind in _UPDATE_RULES else ()
     return causes
-
-
-def _metadata_causes(kind: Kind, metadata: Body) -> Iterator[Cause]:
-    syntax = DNS_SUBDOMAIN if kind.is_custom else _NAMES.get(kind.kind, DNS_SUBDOMAIN)
-    if kind.group.endswith(".openshift.io"):  # OpenShift has its own API server, with names such as sso:alice
-        syntax = PATH_SEGMENT
-    if "name" not in metadata:
-        yield required_value("metadata.name", "name or generateName is required")
-    elif not syntax(metadata["name"]):
-        yield invalid_value("metadata.name", metadata["name"], f"is not {syntax.advice}")
-    labels, finalizers = metadata.get("labels", {}), metadata.get("finalizers", ())
-    for field, texts, expected in (
-        ("labels", labels, LABEL_KEY),
-        ("labels", labels.values(), LABEL_VALUE),
-        ("annotations", map(str.lower, metadata.get("annotations", ())), LABEL_KEY),
-        ("finalizers", finalizers, LABEL_KEY),
-    ):
-        why = f"is not {expected.advice}"
-        yield from (invalid_value(f"metadata.{field}", text, why) for text in texts if not expected(text))
-    owners = metadata.get("ownerReferences", ())
-    for name in ("apiVersion", "kind", "name", "uid"):
-        if not all(owner[name] for owner in owners):
-            yield invalid_value(f"metadata.ownerReferences.{name}", "", f"{name} must not be empty")
-    if sum(owner.get("controller", False) for owner in owners) > 1:
-        yield invalid_value("metadata.ownerReferences", owners, "Only one reference can have Controller set to true")
-
-
-def _finalizer_causes(finalizers: list[str]) -> Iterator[Cause]:
-    why = "name is neither a standard finalizer name nor is it fully qualified"
-    for index, name in enumerate(finalizers):
-        if "/" not in name and name not in _STANDARD_FINALIZERS:
-            yield invalid_value(f"metadata.finalizers[{index}]", name, why)
 
 
 def _metadata_update_causes(new: Body, old: Body) -> Iterator[Cause]:
@@ -162,36 +113,9 @@ def _immutable(kind: Kind, path: str, new: Body) -> Cause:
     return invalid_value(path, value_at(new, path), "field is immutable")
 
 
-def _secret_causes(secret: Body) -> Iterator[Cause]:
-    needed = _SECRET_KEYS.get(secret["type"], ())
-    return (required_value(f"data[{key}]") for key in needed if key not in secret.get("data", ()))
-
-
-def _role_causes(role: Body) -> Iterator[Cause]:
-    for index, rule in enumerate(role["rules"] or ()):
-        needed = () if "nonResourceURLs" in rule else ("apiGroups", "resources")
-        yield from (required_value(f"rules[{index}].{name}") for name in needed if name not in rule)
-
-
-def _binding_causes(binding: Body) -> Iterator[Cause]:
-    yield from (required_value(f"roleRef.{name}") for name in ("kind", "name") if not binding["roleRef"][name])
-    for index, subject in enumerate(binding.get("subjects", ())):
-        is_placed = binding["kind"] == "RoleBinding" or subject["kind"] != "ServiceAccount"
-        needed = ("kind", "name") if is_placed else ("name", "namespace")
-        yield from (required_value(f"subjects[{index}].{name}") for name in needed if not subject.get(name))
-
-
 def _autoscaler_causes(autoscaler: Body) -> Iterator[Cause]:
     if autoscaler["spec"].get("minReplicas") == 0 and not has(_VERSION, "HPAScaleToZero"):
         yield invalid_value("spec.minReplicas", 0, "must be greater than or equal to 1")
-
-
-def _ingress_causes(ingress: Body) -> Iterator[Cause]:
-    for index, rule in enumerate(ingress["spec"].get("rules", ())):
-        if "host" in rule and not DNS_SUBDOMAIN(rule["host"].removeprefix("*.")):
-            yield invalid_value(f"spec.rules[{index}].host", rule["host"], f"is not {DNS_SUBDOMAIN.advice}")
-    if ingress["spec"].keys().isdisjoint(("defaultBackend", "rules")):
-        yield invalid_value("spec", None, "either `defaultBackend` or `rules` must be specified")
 
 
 def _pod_update_causes(new: Body, old: Body) -> Iterator[Cause]:
@@ -232,13 +156,5 @@ def _claim_update_causes(new: Body, old: Body) -> Iterator[Cause]:
         yield forbidden_value("spec", "spec is immutable after creation")
 
 
-_RULES = {
-    "ClusterRole": _role_causes,
-    "ClusterRoleBinding": _binding_causes,
-    "RoleBinding": _binding_causes,
-    "HorizontalPodAutoscaler": _autoscaler_causes,
-    "Ingress": _ingress_causes,
-    "Role": _role_causes,
-    "Secret": _secret_causes,
-}
+_RULES = RULES | {"HorizontalPodAutoscaler": _autoscaler_causes}
 _UPDATE_RULES = {"Job": _job_update_causes, "PersistentVolumeClaim": _claim_update_causes, "Pod": _pod_update_causes}

@@ -362,7 +362,8 @@ def test_every_file_and_the_long_report(change: Callable[..., Any], here: Path) 
 def test_the_comment(change: Callable[..., Any], here: Path) -> None:
     """It has one line without findings and at most 40 with them, and users' text stays text."""
     hostile = "<img src=x> @team [a](http://b)\n/close"
-    many = [workload(f"w{n}", pod={f"{hostile}{n}": "a"}, replicas=0) for n in range(30)]
+    volume = {"name": "a", "csi": {"driver": "a", "volumeAttributes": {hostile: 1}}}
+    many = [workload(f"w{n}", pod={"volumes": [volume]}, replicas=0) for n in range(30)]
     change([WEB, SERVICE], [workload(container=NEW_IMAGE), SERVICE], *QUICK, "--comment", "quiet.md")
     change([WEB], [WEB, *many], *QUICK, "--comment", "long.md")
     quiet, long = ((here / name).read_text() for name in ("quiet.md", "long.md"))

@@ -40,9 +40,14 @@ def test_an_odd_value_means_a_plain_one(load, deployment, part, odd, plain):
     ("part", "lines", "place", "hint"),
     [
         ("spec", "replica: 3", "6: Deployment/web spec.replica", "; did you mean replicas?"),
-        ("spec", "zzz: 3", "6: Deployment/web spec.zzz", "."),
-        ("spec", '"a\\nb": 3', '6: Deployment/web spec["a\\nb"]', "."),
-        ("pod", "readinessProbe: {}", "template.spec.readinessProbe", "; check its indentation."),
+        ("spec", "zzz: 3", "6: Deployment/web spec.zzz", "has added it."),
+        ("spec", '"a\\nb": 3', '6: Deployment/web spec["a\\nb"]', "has added it."),
+        (
+            "pod",
+            "readinessProbe: {}",
+            "template.spec.readinessProbe",
+            "at spec.template.spec.containers[0].readinessProbe.",
+        ),
         ("pod", "affinity: {podAntiAfinity: {}}", "affinity.podAntiAfinity", "; did you mean podAntiAffinity?"),
         ("container", "resources: {limit: {cpu: 1}}", "containers[0].resources.limit", "; did you mean limits?"),
     ],
@@ -52,7 +57,8 @@ def test_an_unknown_field_is_dropped_with_a_warning(load, deployment, part, line
     manifests = load(deployment(**{part: lines}))
 
     [warning] = manifests.warnings
-    assert warning.endswith(f"{place} has no effect, because Kubernetes has no such field here{hint}")
+    assert f"{place} is " in warning
+    assert warning.endswith(hint)
     assert manifests.deployments == load(deployment()).deployments
 
 
@@ -62,11 +68,11 @@ def test_an_unknown_field_is_dropped_with_a_warning(load, deployment, part, line
         ("container", "readynessProbe: {}", True),
         ("pod", "readinessProbe: {}", True),
         ("container", "replicas: 2", True),
-        ("container", "workingDri: /", False),
+        ("container", "workingDri: /", True),
         ("spec", "zzz: 3", False),
     ],
 )
-def test_unknown_fields_that_the_model_would_read_are_told_apart(load, deployment, part, lines, matters):
+def test_unknown_fields_that_kubernetes_would_know_are_told_apart(load, deployment, part, lines, matters):
     """Such a field is misspelt, or is at the wrong depth."""
     manifests = load(deployment(**{part: lines}))
 

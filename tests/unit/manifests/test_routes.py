@@ -36,7 +36,7 @@ spec:
         "{service: {name: web, port: {number: 80}}}",
         "{service: {name: web, port: {name: http}}}",
         "{resource: {apiGroup: example.com, kind: Bucket, name: files}}",
-        "[]",
+        "{}",
     ],
     ids=["number", "name", "another resource", "no backend"],
 )

@@ -42,7 +42,8 @@ ALLOW = thing("NetworkPolicy", "allow", "networking.k8s.io/v1", spec={"podSelect
 NEEDS_SECRET = workload("web", {"envFrom": [{"secretRef": {"name": "shop-login"}}]}, labels={"release": "shop"})
 SECRET = thing("Secret", "shop-login")
 SLICE = with_metadata(
-    thing("EndpointSlice", "own", "discovery.k8s.io/v1"), labels={"kubernetes.io/service-name": "web"}
+    thing("EndpointSlice", "own", "discovery.k8s.io/v1", addressType="IPv4"),
+    labels={"kubernetes.io/service-name": "web"},
 )
 MUTATION = thing(
     "ClusterPolicy", "labels", "kyverno.io/v1", spec={"rules": [{"name": "tier", "mutate": {"foreach": [1]}}]}
@@ -138,7 +139,6 @@ PAIRS: dict[str, tuple[str, Objects, Objects]] = {
         [workload(marks=said(need="kubernetes"))],
         [workload(marks=said(needs="kubernetes"))],
     ),
-    "a misspelt field": ("warns unknown-field", [workload(replica=2)], [workload(replicas=2)]),
     "an idle budget": ("warns idle-budget", [WEB, budget(selector={"app": "wbe"})], [WEB, budget()]),
     "an idle autoscaler": (
         "warns idle-autoscaler",

@@ -116,7 +116,12 @@ def release(name="db", **spec):
 
 def definition(kind):
     """Return a CustomResourceDefinition."""
-    spec = {"group": "example.com", "names": {"kind": kind}, "versions": [{"name": "v1"}]}
+    spec = {
+        "group": "example.com",
+        "scope": "Cluster",
+        "names": {"kind": kind, "plural": "a"},
+        "versions": [{"name": "v1"}],
+    }
     return as_text(thing("CustomResourceDefinition", "a.example.com", "apiextensions.k8s.io/v1", spec=spec))
 
 

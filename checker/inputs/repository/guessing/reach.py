@@ -24,6 +24,7 @@ def mark_deployers(tree: UnitTree, read: Mapping[Rendered, Candidate], recipes: 
         if unit in read and (script := _script_of(read[unit], scripts, tree.kustomizations.workspace.folder)):
             unit.named_by = Deployer.SCRIPT
             unit.script = script.place
+            unit.skips_validation = script.skips_validation
     deployed = [each for each in tree.parents if _shows_what_is_deployed(each)]
     # A script that deploys outside of the environments, as for a local cluster, says nothing about them.
     covers_environment = any(each.script is None or has_environment(each, tree) for each in deployed)

@@ -78,6 +78,14 @@ class Recipe:
         """Whether a command has the option for a values file."""
         return bool(re.search(r" (-f|--values)[ =]", self.text))
 
+    @property
+    def skips_validation(self) -> bool:
+        """Whether a command lets the API server drop unknown fields."""
+        if "helm" in self.text.lower() and re.search(r"\bhelm3 | --server-side[ =]false", self.text):
+            return True
+        is_on_server = re.search(r" --server-side(?!=false)", self.text)
+        return not is_on_server and bool(re.search(r" --validate=[\"']?(false|ignore|warn)", self.text))
+
     def assignments(self) -> list[str]:
         """The arguments of `--set` that have neither a variable nor a credential."""
         found = (f"{key}={value}" for key, value in _SET.findall(self.text))

@@ -1,7 +1,6 @@
 """Says of each field of a pod or claim, and of each built-in kind, whether it can keep a pod from starting.
 
-This is the only list of a pod's fields. The readers take the known names from it, and report those that they do not
-read. A test walks Kubernetes' schema, and fails for a field or a kind without an entry.
+A test walks Kubernetes' schema, and fails for a field or a kind without an entry.
 """
 
 from __future__ import annotations
@@ -258,13 +257,6 @@ KINDS = {
     "ResourceQuota": Gate.QUOTA,
     "ServiceAccount": Gate.SERVICE_ACCOUNT,
 }
-
-
-def fields_below(fields: Mapping[str, Entry], name: str) -> Mapping[str, Entry]:
-    """The entries inside a field."""
-    inner = fields[name]
-    assert isinstance(inner, Mapping), f"{name} has one entry for all that is below it"
-    return inner
 
 
 def gates_of_fields(written: object, fields: Mapping[str, Entry]) -> tuple[Unjudged, ...]:
