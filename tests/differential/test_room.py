@@ -3,12 +3,17 @@
 from __future__ import annotations
 
 import os
+from collections import Counter
 
 import pytest
 from differential.room_comparison import Argument, Comparison
+from differential.whole_cluster import Oracle, Start
 from hypothesis import Phase, given, note, seed
 from support.harness.effort import repeated
 from support.strategies.clusters.drawing import tight_cluster
+from support.strategies.clusters.parts import App, DrawnCluster, Form, Health, Node, Owner
+
+from clusterproof.checker.results.verdict import Verdict
 
 CLUSTERS = int(os.environ.get("ROOM_CLUSTERS", "40"))
 SEED = int(os.environ.get("ROOM_SEED", "0"))
@@ -33,3 +38,16 @@ def test_no_cell_contradicts_the_whole_cluster(tmp_path):
     assert comparison.unanswered.total() < comparison.compared.total() / 4
     assert 0 < comparison.undetermined < comparison.compared.total() / 3
     assert comparison.replayed
+
+
+@pytest.mark.slow
+@pytest.mark.parametrize(("taken", "verdict"), [(2, Verdict.REFUTED), (1, Verdict.PROVED)])
+def test_the_whole_cluster_begins_on_the_twin_of_a_cordoned_node(tmp_path, taken, verdict):
+    """A pod on the second node recovers only if the third has room, because the first is cordoned."""
+    nodes = [Node(f"n{n}", zone, size=Counter(cpu=2, memory=9, pods=9)) for n, zone in enumerate("abc", 1)]
+    nodes[0].health = Health.CORDONED
+    web = App("web", "Deployment", 1, Counter(cpu=1), {})
+    other = App("other", "Deployment", 1, Counter(cpu=taken), {}, Owner.OPERATOR, pinned_to="n3", homes=["n3"])
+    cluster = DrawnCluster("worker-lost", Form.DUMPED_NODES, [web, other], nodes)
+
+    assert Oracle(cluster, tmp_path).verdict(web.row, Start.SHOWN) is verdict

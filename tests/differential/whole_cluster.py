@@ -128,7 +128,7 @@ class Oracle:
                 each if each.health is Health.OPEN else attrs.evolve(each, health=Health.CORDONED) for each in nodes
             ]
             objects = [each for app in self.cluster.apps for each in app.objects()]
-            self._subjects[cause, rolled] = self._subject(objects, nodes, cause, rolled)
+            self._subjects[cause, rolled] = self._subject(objects, [*map(Node.manifest, nodes)], cause, rolled)
         return self._subjects[cause, rolled]
 
     def _near_the_shown_placement(self, cause: str, rolled: str) -> Subject:
@@ -143,8 +143,7 @@ class Oracle:
                 objects += attrs.evolve(app, spread_over="", is_urgent=False).objects(**at_home)
             else:
                 objects += attrs.evolve(app, is_urgent=False).objects()
-        nodes = [attrs.evolve(each, health=Health.OPEN) for each in self.cluster.nodes]
-        return self._subject(objects, nodes, cause, rolled)
+        return self._subject(objects, [*map(_opened, self.cluster.nodes)], cause, rolled)
 
     def _is_shown(self, c: Cluster) -> bool:
         """The pods that the input does not show must run, and on open nodes."""
@@ -158,7 +157,7 @@ class Oracle:
                 return False
         return True
 
-    def _subject(self, objects: Sequence[Object], nodes: Sequence[Node], cause: str, rolled: str) -> Subject:
+    def _subject(self, objects: Sequence[Object], nodes: Sequence[Object], cause: str, rolled: str) -> Subject:
         settings, properties, event = {"recovery": "on", "model": NEWEST_MODEL}, [CONVERGE], {}
         if rolled:
             event["actions"] = [{"rollout": rolled}]
@@ -168,12 +167,18 @@ class Oracle:
         else:
             event["faults"] = {cause: 1}
         file = self.folder / "all-nodes.yaml"
-        file.write_text(as_text(*(each.manifest() for each in nodes)))
+        file.write_text(as_text(*nodes))
         manifests = as_text(*objects, *self.cluster.classes())
         system = system_from(manifests=manifests, nodes=file, settings=settings, properties=properties, **event)
         subject = source_of(system).subject(Preparation(bounds=Bounds(states=MAX_PLACEMENT_STATES)))
         assert not subject.groups
         return subject
+
+
+def _opened(node: Node) -> Object:
+    """The node without its cordon. A label keeps it from standing for an equal open node among the placements."""
+    manifest = attrs.evolve(node, health=Health.OPEN).manifest()
+    return builder.with_metadata(manifest, labels=manifest["metadata"]["labels"] | {"health": node.health.name})
 
 
 def _starts(subject: Subject) -> Sequence[Cluster]:
