@@ -157,7 +157,8 @@ class WorkloadGroup:
 
     def built(self) -> Self:
         """Compute all that is deferred, and return the group. Raises UsageError or ManifestError."""
-        for group in (self, *(each.server for each in self.guards)):
+        groups: list[WorkloadGroup] = [self, *(each.server for each in self.guards)]
+        for group in groups:
             group.part.get()
             group.model.get()
             group.records.get()
