@@ -14,7 +14,9 @@ from support.kubernetes.builder import (
     read,
     said,
     service,
+    spread,
     thing,
+    webhook,
     with_metadata,
     workload,
 )
@@ -97,6 +99,8 @@ def stake_of_web(*objects, makes_new_pods=True):
         ([workload(container={"envFrom": [{"secretRef": {"name": "tokens"}}]})], None, None),
         ([workload(), budget(maxUnavailable=1)], Stake.DRAINS, None),
         ([workload(), quota({"pods": 9})], Stake.ALL, None),
+        ([workload(pod=spread())], None, None),
+        ([workload(pod=spread("mongo"))], Stake.ALL, None),
         ([workload(pod=apart())], None, None),
         ([workload(pod=apart("mongo"))], Stake.ALL, None),
     ],
@@ -159,3 +163,14 @@ def test_only_a_release_into_its_namespace_excuses_a_dead_service(tmp_path, targ
     found, text = command("check", "-f", str(tmp_path), "--event=container-crash", "--cores=1")
 
     assert found == code, text
+
+
+@pytest.mark.slow
+def test_a_doubt_passes_through_a_webhook(tmp_path):
+    """Its server waits for the database. A restarted container needs no admission."""
+    hook = webhook("policy", namespaceSelector={"matchLabels": {"kubernetes.io/metadata.name": "shop"}})
+    objects = [app("policy", needs="office/mongo: start"), hook, app(namespace="shop"), *inside("office", DATABASE)]
+
+    cells = checked(tmp_path, objects, "--event=container-crash", "--event=rollout").data["cells"]
+
+    assert [e["event"] for e in cells if e["limits"] and e["workload"] == "Deployment/shop/web"] == ["rollout"]

@@ -47,7 +47,7 @@ class ReachedWorkloads:
         users.update(map(str, part.managed))
         if makes_new_pods:
             users.update(self._rivals(part))
-        return found | dict.fromkeys(self._with_their_clients(users), Stake.ALL)
+        return found | dict.fromkeys(self._with_their_clients(users, makes_new_pods=makes_new_pods), Stake.ALL)
 
     @cached_property
     def _dependencies(self) -> Dependencies:
@@ -81,19 +81,20 @@ class ReachedWorkloads:
             if shares_a_quota or _may_notice(part, template_of(workload), namespace):
                 yield full_name(workload)
 
-    def _with_their_clients(self, workloads: Iterable[str]) -> list[str]:
+    def _with_their_clients(self, workloads: Iterable[str], *, makes_new_pods: bool) -> list[str]:
         found = sorted(workloads)
         known = set(found)
         for server in found:  # the list grows meanwhile
             for service in self._dependencies.services_of.get(server, ()):
-                new = sorted(set(self._clients.get(service, ())) - known)
+                needs = (e for e in self._needs.get(service, ()) if makes_new_pods or e.origin is not Origin.WEBHOOK)
+                new = sorted({each.workload for each in needs} - known)
                 known.update(new)
                 found.extend(new)
         return found
 
     @cached_property
-    def _clients(self) -> dict[str, list[str]]:
-        return grouped((each.service, each.workload) for each in self._dependencies.edges if each.is_certain)
+    def _needs(self) -> dict[str, list[Dependency]]:
+        return grouped((each.service, each) for each in self._dependencies.edges if each.is_certain)
 
 
 def _is_own_wait(need: Dependency) -> bool:
@@ -115,7 +116,8 @@ def _may_notice(part: UnknownPart, template: api.PodTemplate, namespace: str) ->
         is_near = term.namespace_selector is not None or any(map(part.reaches, term.namespaces or [namespace]))
         if is_near and not _is_about_own_pods(term.label_selector, template.labels):
             return True
-    return False
+    spreads = (each for each in template.spec.topology_spread_constraints if each.when_unsatisfiable == "DoNotSchedule")
+    return part.reaches(namespace) and not all(_is_about_own_pods(e.label_selector, template.labels) for e in spreads)
 
 
 def _is_about_own_pods(selector: api.LabelSelector | None, labels: api.Labels) -> bool:
