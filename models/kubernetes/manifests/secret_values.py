@@ -42,6 +42,7 @@ _LAST_APPLIED = "kubectl.kubernetes.io/last-applied-configuration"
 _SETTING = re.compile(r"true|false|null|[\d.]{1,3}(m|s|[KMGT]i)", re.IGNORECASE)
 """The values that hide nothing, and that other fields need."""
 _PASSWORD_IN_URL = re.compile(r"(?<=://)(?!git@)[^/@\s]+@")
+_TOKEN_IN_URL = re.compile(r"([?&][\w-]*(?:token|key|password|secret|sig|signature)=)[^&;\s]+", re.IGNORECASE)
 _ROUTES = {"GRPCRoute", "Gateway", "HTTPRoute", "Ingress", "IngressRoute", "Route", "TLSRoute", "VirtualService"}
 _HOSTS = {"host", "hostname", "hostnames", "hosts"}
 _CUT = re.compile(r"\.\.\.")
@@ -112,6 +113,7 @@ class SecretValues:
         """An omission without the values. An address stays, although Argo CD keeps those in Secrets, too."""
         secrets = SecretValues({*self.injected}) if omission.is_remote else self
         name, detail = (_PASSWORD_IN_URL.sub(f"{MASK}@", each) for each in (omission.name, omission.detail))
+        name, detail = (_TOKEN_IN_URL.sub(rf"\1{MASK}", each) for each in (name, detail))
         place = f"{omission.source}: " if detail.startswith(f"{omission.source}: ") else ""
         return evolve(omission, name=name, detail=place + secrets.masked(detail.removeprefix(place)))
 

@@ -90,6 +90,7 @@ def assert_masked(text):
         ({"a.yaml": secret(a="X").replace('"X"', f"*x{MARKER}")}, "put the value in quotes"),
         ({**chart("shop"), "shop/templates/a.yaml": secret(a="X").replace('"X"', f"*x{MARKER}")}, "unknown anchor ***"),
         ({"web/kustomization.yaml": f"resources: ['https://a:{MARKER}@127.0.0.1/a']"}, "https://***@"),
+        ({"web/kustomization.yaml": f"resources: ['https://127.0.0.1/a.yaml?token={MARKER}']"}, "?token=***"),
     ],
 )
 def test_no_error_shows_a_value(capsys, files, said):
