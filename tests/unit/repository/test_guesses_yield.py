@@ -187,3 +187,14 @@ def test_init_drops_no_environment(run):
     run("init")
 
     assert yaml.safe_load(Path("clusterproof.yaml").read_text())["environments"].keys() == names
+
+
+@pytest.mark.parametrize(("key", "has_limit"), [("made_up_namespace", True), ("namespace", False)])
+def test_a_lost_budget_limits_a_proof_without_events(run, key, has_limit):
+    """It would block the drain."""
+    _declare(key, app(replicas=1), budget(minAvailable=1))
+    question = "--drain=kind-worker", "--property=drain-is-not-blocked", "--fault=stop-control-plane=0"
+
+    code, text = run("check", "-f.", "--cores=1", *question)
+
+    assert (code, "drain-is-not-blocked, but" in text) == (0, has_limit), text
