@@ -9,6 +9,7 @@ from typing import Any
 from attrs import Factory
 
 from clusterproof.checker.inputs.repository.gitops import UnitTree, is_deployer
+from clusterproof.checker.inputs.repository.guessed_webhooks import exempt_guessed_namespaces
 from clusterproof.checker.inputs.repository.made_up_namespaces import restore_ties
 from clusterproof.checker.inputs.repository.sources import Declaration
 from clusterproof.checker.inputs.repository.units import BASE, CHART, FILES, KUSTOMIZATION, Rendered, Skipped, Unit
@@ -52,7 +53,7 @@ class Deployed:
     doubtful: Collection[Rendered] = ()
     """The units that may not be deployed at all."""
     limits: Sequence[Limit] = ()
-    """What the proofs of workloads assume about made-up namespaces."""
+    """What the proofs of workloads assume about guessed and made-up namespaces."""
     secrets: SecretValues = Factory(SecretValues)
     """The values that no output may show."""
     path: Path = Path()
@@ -106,11 +107,14 @@ def deployed_of(tree: UnitTree, warnings: Iterable[str] = (), **fields: Any) -> 
         for unit, why in tree.skipped.items()
         if unit.path not in reached or unit.kind not in (FILES, KUSTOMIZATION, CHART)
     }
+    limits = restore_ties(units)
+    if not (workspace.settings.namespace or workspace.settings.guesses_as_in_0_6):
+        limits += exempt_guessed_namespaces(units)
     return Deployed(
         units=units,
         empty=[each for each in tree.parents if each not in units],
         skipped=skipped,
-        limits=restore_ties(units),
+        limits=[*dict.fromkeys(limits)],
         warnings=[*map(one_line, (*(line for each in tree.parents for line in each.warnings), *warnings))],
         ran_programs=workspace.ran_programs,
         secrets=workspace.secrets,

@@ -60,18 +60,18 @@ def _restore_volumes(chart: Rendered, units: Sequence[Rendered]) -> Iterator[Lim
         node = with_text(volume.node, ("spec", "claimRef", "namespace"), chart.made_up_namespace)
         unit.resources[unit.resources.index(volume)] = evolve(volume, node=node)
         assumed = f"be in the namespace {min(waiting)}, for which PersistentVolume/{volume.name} is reserved"
-        yield from (_limit(each, assumed) for each in _workloads(chart))
+        yield from (limit_of(each, assumed) for each in workloads_of_unit(chart))
 
 
 def _restore_affinities(unit: Rendered, beside: Rendered) -> Iterator[Limit]:
     """Let the pods of a unit find those of another unit that they have to run with."""
     own, other = Group(unit.resources), Group(beside.resources)
-    for workload in _workloads(unit):
+    for workload in workloads_of_unit(unit):
         selectors = enumerate(label_selector(each.part("labelSelector")) for each in workload.items(*AFFINITY))
         cut = [number for number, each in selectors if other.has_pods_for(each) and not own.has_pods_for(each)]
         if cut:
             unit.resources[unit.resources.index(workload)] = _with_any_namespace(workload, cut)
-            yield _limit(workload, f"find the pods of {beside.unit.name} with its pod affinity")
+            yield limit_of(workload, f"find the pods of {beside.unit.name} with its pod affinity")
 
 
 def _with_any_namespace(workload: Resource, terms: Iterable[int]) -> Resource:
@@ -79,8 +79,13 @@ def _with_any_namespace(workload: Resource, terms: Iterable[int]) -> Resource:
     for term in (reduce(getitem, AFFINITY, value)[each] for each in terms):
         if isinstance(term, dict):
             term["namespaceSelector"] = {}
-    node = Resource.of_value(value, workload.source).node
-    return evolve(workload, node=with_lines_of(node, workload.node, workload.node.line))
+    return with_value(workload, value)
+
+
+def with_value(resource: Resource, value: object) -> Resource:
+    """An object with other contents, and with its lines."""
+    node = Resource.of_value(value, resource.source).node
+    return evolve(resource, node=with_lines_of(node, resource.node, resource.node.line))
 
 
 def _lost_constraints(unit: Rendered, beside: Rendered) -> Iterator[Limit]:
@@ -89,14 +94,15 @@ def _lost_constraints(unit: Rendered, beside: Rendered) -> Iterator[Limit]:
     if constraints and not Group(unit.resources).names.isdisjoint(Group(beside.resources).names):
         return  # they cannot share a namespace
     for constraint in constraints:
-        for workload in _workloads(unit):
+        for workload in workloads_of_unit(unit):
             rule, pods = Group([constraint]), Group([workload])
             is_apart = _ref(constraint).namespace != _ref(workload).namespace
             if is_apart and (rule.needs(pods) or any(map(pods.has_pods_for, rule.selectors))):
-                yield _limit(workload, f"be in another namespace than {constraint.kind}/{constraint.name}")
+                yield limit_of(workload, f"be in another namespace than {constraint.kind}/{constraint.name}")
 
 
-def _workloads(unit: Rendered) -> list[Resource]:
+def workloads_of_unit(unit: Rendered) -> list[Resource]:
+    """Its Deployments and the like."""
     return [each for each in unit.resources if each.kind in WORKLOADS]
 
 
@@ -104,5 +110,6 @@ def _ref(resource: Resource) -> Ref:
     return Ref(resource.kind, resource.name, resource.namespace or "default")
 
 
-def _limit(workload: Resource, assumed: str) -> Limit:
+def limit_of(workload: Resource, assumed: str) -> Limit:
+    """The limit for an assumption about the namespace of a workload."""
     return Limit(LimitKind.UNMODELLED_PROGRAM, str(_ref(workload)), assumed, advice=ADVICE)

@@ -49,7 +49,7 @@ class Group:
     @cached_property
     def pods(self) -> list[Mapping[str, str]]:
         """The labels of the pods of each workload."""
-        return [_texts(e.part("spec", "template", "metadata", "labels")) for e in self.objects if e.kind in WORKLOADS]
+        return [texts_of(e.part("spec", "template", "metadata", "labels")) for e in self.objects if e.kind in WORKLOADS]
 
     @cached_property
     def selectors(self) -> list[LabelSelector]:
@@ -108,12 +108,12 @@ def label_selector(written: Resource) -> LabelSelector:
         for e in written.items("matchExpressions")
         if e.text("operator") in _OPERATORS
     )
-    return LabelSelector(match_labels=_texts(written.part("matchLabels")), match_expressions=tuple(expressions))
+    return LabelSelector(match_labels=texts_of(written.part("matchLabels")), match_expressions=tuple(expressions))
 
 
 def _selectors(resource: Resource) -> Iterator[LabelSelector]:
     if resource.kind == "Service" and resource.keys("spec", "selector"):
-        yield LabelSelector(match_labels=_texts(resource.part("spec", "selector")))
+        yield LabelSelector(match_labels=texts_of(resource.part("spec", "selector")))
     elif resource.kind == "PodDisruptionBudget":
         yield label_selector(resource.part("spec", "selector"))
     elif resource.kind == "NetworkPolicy":
@@ -125,6 +125,7 @@ def _selectors(resource: Resource) -> Iterator[LabelSelector]:
             yield label_selector(term.part("labelSelector"))
 
 
-def _texts(mapping: Resource) -> dict[str, str]:
+def texts_of(mapping: Resource) -> dict[str, str]:
+    """A map of labels that has not been validated yet."""
     keys = mapping.keys()
     return {key: mapping.text(key) for key in keys}

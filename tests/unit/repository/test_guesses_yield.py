@@ -7,7 +7,7 @@ from pathlib import Path
 
 import pytest
 import yaml
-from support.kubernetes.builder import app, as_text, budget, mounts, quota, thing
+from support.kubernetes.builder import app, as_text, budget, mounts, quota, thing, webhook
 from unit.repository.repositories import chart, needs_helm, read, replicas, write
 
 from clusterproof.checker.inputs.repository.workspace import Settings
@@ -198,3 +198,34 @@ def test_a_lost_budget_limits_a_proof_without_events(run, key, has_limit):
     code, text = run("check", "-f.", "--cores=1", *question)
 
     assert (code, "drain-is-not-blocked, but" in text) == (0, has_limit), text
+
+
+def _policy(*exempt, **fields):
+    """Return a chart whose webhook leaves out some namespaces."""
+    terms = [{"key": "kubernetes.io/metadata.name", "operator": "NotIn", "values": [each]} for each in exempt]
+    client = {"service": {"namespace": "{{ .Release.Namespace }}", "name": "policy", "port": 80}}
+    hook = webhook(clientConfig=client, namespaceSelector={"matchExpressions": terms}, **fields)
+    return _chart("policy", app("policy", replicas=1, strategy={"type": "Recreate"}), hook)
+
+
+@pytest.mark.parametrize(
+    ("policy", "limited"),
+    [
+        (_policy("{{ .Release.Namespace }}"), ["Deployment/web"]),
+        (_policy("guard"), ["Deployment/policy", "Deployment/web"]),
+        (_policy("guard", failurePolicy="Ignore"), []),
+        (_policy(), []),
+    ],
+)
+def test_an_escape_from_a_webhook_is_a_limit(policy, limited):
+    """That is so only if other namespaces would give another answer."""
+    assert sorted(each.about for each in read(policy | _chart("web", app())).limits) == limited
+
+
+@pytest.mark.parametrize(("key", "code"), [("made_up_namespace", 0), ("release", 0), ("namespace", 1)])
+def test_a_webhook_blocks_itself_only_in_a_known_namespace(check, key, code):
+    """The real one may be the one that it leaves out."""
+    sources = f"sources: [{{chart: policy, {key}: policy}}, k8s]"
+    write(_policy("guard") | {"k8s/all.yaml": _text(SAME_NAME), "clusterproof.yaml": sources})
+
+    assert check(event="rollout") == (code, not code)
