@@ -19,6 +19,7 @@ from clusterproof.checker.inputs.repository.namespace_ties import (
     Group,
     label_selector,
     reserved_claim,
+    restricted_namespace,
 )
 from clusterproof.checker.inputs.repository.units import Rendered
 from clusterproof.checker.inputs.repository.variants import WORKLOADS
@@ -37,6 +38,7 @@ def restore_ties(units: Sequence[Rendered]) -> list[Limit]:
     for chart in (each for each in units if each.made_up_namespace):
         limits += _restore_volumes(chart, units)
         for other in (each for each in units if each is not chart):
+            limits += _lost_levels(chart, other)
             for one, beside in ((chart, other), (other, chart)):
                 limits += (*_restore_affinities(one, beside), *_lost_constraints(one, beside))
     for one, beside in permutations((each for each in units if each.guessed_namespace), 2):
@@ -99,6 +101,13 @@ def _lost_constraints(unit: Rendered, beside: Rendered) -> Iterator[Limit]:
             is_apart = _ref(constraint).namespace != _ref(workload).namespace
             if is_apart and (rule.needs(pods) or any(map(pods.has_pods_for, rule.selectors))):
                 yield limit_of(workload, f"be in another namespace than {constraint.kind}/{constraint.name}")
+
+
+def _lost_levels(chart: Rendered, beside: Rendered) -> Iterator[Limit]:
+    """The workloads that Pod Security may refuse in a Namespace of another unit."""
+    for name in (restricted_namespace(each) for each in beside.resources if each.kind == "Namespace"):
+        if name not in ("", chart.made_up_namespace):
+            yield from (limit_of(each, "be admitted by Pod Security") for each in workloads_of_unit(chart))
 
 
 def workloads_of_unit(unit: Rendered) -> list[Resource]:

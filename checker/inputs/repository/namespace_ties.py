@@ -9,6 +9,7 @@ from clusterproof.checker.inputs.repository.variants import WORKLOADS
 from clusterproof.data_classes import frozen
 from clusterproof.models.kubernetes.api import LabelSelector, Requirement
 from clusterproof.models.kubernetes.api.selectors import matches
+from clusterproof.models.kubernetes.decisions.pod_security_admission import ENFORCE
 from clusterproof.models.kubernetes.manifests.resources import Resource, leaves
 
 Name = tuple[str, str]
@@ -93,6 +94,13 @@ def are_tied(one: Group, other: Group) -> bool:
 def collide(one: Group, other: Group) -> bool:
     """Whether the names or the labels of two groups would be confused in one namespace."""
     return not one.names.isdisjoint(other.names) or one.captures(other) or other.captures(one)
+
+
+def restricted_namespace(resource: Resource) -> str:
+    """The namespace in which an object may refuse any pod; empty if it names none."""
+    if resource.kind == "Namespace" and resource.text("metadata", "labels", ENFORCE) not in ("", "privileged"):
+        return resource.name
+    return resource.namespace if resource.kind in FOR_ALL_PODS else ""
 
 
 def reserved_claim(resource: Resource) -> tuple[str, str]:

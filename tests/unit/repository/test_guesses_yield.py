@@ -7,7 +7,7 @@ from pathlib import Path
 
 import pytest
 import yaml
-from support.kubernetes.builder import app, as_text, budget, mounts, quota, thing, webhook
+from support.kubernetes.builder import app, as_text, budget, mounts, quota, thing, webhook, with_metadata
 from unit.repository.repositories import chart, needs_helm, read, replicas, write
 
 from clusterproof.checker.inputs.repository.workspace import Settings
@@ -229,3 +229,17 @@ def test_a_webhook_blocks_itself_only_in_a_known_namespace(check, key, code):
     write(_policy("guard") | {"k8s/all.yaml": _text(SAME_NAME), "clusterproof.yaml": sources})
 
     assert check(event="rollout") == (code, not code)
+
+
+@pytest.mark.parametrize(
+    "lock",
+    [
+        with_metadata(quota({"pods": 0}), namespace="default"),
+        with_metadata(thing("Namespace", "default"), labels={"pod-security.kubernetes.io/enforce": "restricted"}),
+    ],
+)
+def test_a_locked_default_namespace_refutes_no_chart(check, lock):
+    """It does if the user puts the chart there."""
+    write(_chart("web", app(replicas=1)) | {"k8s/all.yaml": as_text(lock)})
+
+    assert [check(), check("-ndefault")] == [(0, True), (1, False)]

@@ -9,7 +9,13 @@ from typing import NamedTuple
 
 from attrs import Factory
 
-from clusterproof.checker.inputs.repository.namespace_ties import Group, are_tied, collide, reserved_claim
+from clusterproof.checker.inputs.repository.namespace_ties import (
+    Group,
+    are_tied,
+    collide,
+    reserved_claim,
+    restricted_namespace,
+)
 from clusterproof.checker.inputs.repository.units import CHART, GuessedNamespace, Rendered
 from clusterproof.data_classes import define
 from clusterproof.groups import grouped
@@ -50,8 +56,10 @@ def guessed_namespaces(units: Sequence[Rendered], undecided: Collection[Rendered
         chooser.places |= {Group(own): _Place(name, _Sign.WRITTEN) for name, own in objects.items()}
     chooser.place(loose, [each for unit in units for each in unit.resources])
     found = dict.fromkeys(undecided, GuessedNamespace())
+    written = (e for unit in units if unit not in loose or unit.unit.kind != CHART for e in unit.resources)
+    restricted = {*map(restricted_namespace, written)}
     for unit, group in loose.items():
-        if unit.unit.kind == CHART and chooser.must_leave(group):
+        if unit.unit.kind == CHART and chooser.must_leave(group, restricted):
             found[unit] = GuessedNamespace(_release(unit), is_made_up=True)
         elif (namespace := chooser.places[group].namespace) != DEFAULT:
             found[unit] = GuessedNamespace(namespace)
@@ -89,9 +97,14 @@ class _Chooser:
             is_tied = any(are_tied(group, each) for each in (*rest, *self._groups_in(DEFAULT)))
             self.places[group] = _Place(DEFAULT, _Sign.TIE if is_tied else _Sign.NONE)
 
-    def must_leave(self, group: Group) -> bool:
-        """Whether a group collides with another that has as good a sign for their namespace."""
+    def must_leave(self, group: Group, restricted: Collection[str]) -> bool:
+        """Whether a group collides with another that has as good a sign for their namespace.
+
+        restricted: the namespaces that may refuse pods. Many clusters lock `default`, so that nothing is put there.
+        """
         namespace, sign = self.places[group]
+        if sign is _Sign.NONE and group.pods and namespace in restricted:
+            return True
         others = (each for each in self._groups_in(namespace) if each is not group)
         return any(self.places[each].sign >= sign and collide(group, each) for each in others)
 
