@@ -6,6 +6,7 @@ its absence refutes nothing. A cut tie may also hide a flaw, so each one limits 
 
 from __future__ import annotations
 
+import re
 from collections.abc import Iterable, Iterator, Sequence
 from functools import reduce
 from itertools import permutations
@@ -26,7 +27,7 @@ from clusterproof.checker.inputs.repository.variants import WORKLOADS
 from clusterproof.groups import grouped
 from clusterproof.limits import Limit, LimitKind
 from clusterproof.models.kubernetes.api.refs import Ref
-from clusterproof.models.kubernetes.manifests.resources import Resource, with_lines_of, with_text
+from clusterproof.models.kubernetes.manifests.resources import Resource, leaves, with_lines_of, with_text
 
 ADVICE = "Set the `namespace` of each source in clusterproof.yaml."
 _CONSTRAINTS = ("HorizontalPodAutoscaler", "NetworkPolicy", "PodDisruptionBudget", "ScaledObject", *FOR_ALL_PODS)
@@ -40,7 +41,11 @@ def restore_ties(units: Sequence[Rendered]) -> list[Limit]:
         for other in (each for each in units if each is not chart):
             limits += _lost_levels(chart, other)
             for one, beside in ((chart, other), (other, chart)):
-                limits += (*_restore_affinities(one, beside), *_lost_constraints(one, beside))
+                limits += (
+                    *_restore_affinities(one, beside),
+                    *_lost_constraints(one, beside),
+                    *_lost_waits(one, beside),
+                )
     for one, beside in permutations((each for each in units if each.guessed_namespace), 2):
         if one.likely_namespace != beside.likely_namespace:  # neither names a namespace, so only a guess parts them
             limits += _lost_constraints(one, beside)
@@ -101,6 +106,18 @@ def _lost_constraints(unit: Rendered, beside: Rendered) -> Iterator[Limit]:
             is_apart = _ref(constraint).namespace != _ref(workload).namespace
             if is_apart and (rule.needs(pods) or any(map(pods.has_pods_for, rule.selectors))):
                 yield limit_of(workload, f"be in another namespace than {constraint.kind}/{constraint.name}")
+
+
+def _lost_waits(unit: Rendered, beside: Rendered) -> Iterator[Limit]:
+    """The workloads whose init containers name a Service of another unit, which may close a cycle."""
+    own = {each.name for each in unit.resources if each.kind == "Service"}
+    services = [each for each in beside.resources if each.kind == "Service" and each.name not in own]
+    for workload in workloads_of_unit(unit) if services else ():
+        fields = leaves(workload.part("spec", "template", "spec", "initContainers").node)
+        texts = (node.text for path, node, _ in fields if not {"args", "command", "value"}.isdisjoint(path))
+        words = {word for each in texts for word in re.findall(r"[\w-]+", each)}
+        for service in (each for each in services if each.name in words):
+            yield limit_of(workload, f"get an answer from Service/{service.name} when it starts")
 
 
 def _lost_levels(chart: Rendered, beside: Rendered) -> Iterator[Limit]:

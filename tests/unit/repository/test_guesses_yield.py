@@ -7,7 +7,7 @@ from pathlib import Path
 
 import pytest
 import yaml
-from support.kubernetes.builder import app, as_text, budget, mounts, quota, thing, webhook, with_metadata
+from support.kubernetes.builder import app, as_text, budget, init, mounts, quota, thing, webhook, with_metadata
 from unit.repository.repositories import chart, needs_helm, read, replicas, write
 
 from clusterproof.checker.inputs.repository.workspace import Settings
@@ -243,3 +243,13 @@ def test_a_locked_default_namespace_refutes_no_chart(check, lock):
     write(_chart("web", app(replicas=1)) | {"k8s/all.yaml": as_text(lock)})
 
     assert [check(), check("-ndefault")] == [(0, True), (1, False)]
+
+
+@pytest.mark.parametrize(("more", "limited"), [([SAME_NAME], ["Deployment/web/web"]), ([], [])])
+def test_a_wait_across_a_made_up_namespace_is_a_limit(more, limited):
+    """In one namespace, the check follows it."""
+    web = _chart("web", app(pod=init("until nc -z db 80; do sleep 1; done")), SAME_NAME)
+
+    assert [
+        e.about for e in read(web | _chart("db", app("db")) | _chart("other", app("other"), more)).limits
+    ] == limited
