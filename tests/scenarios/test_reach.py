@@ -174,3 +174,11 @@ def test_a_doubt_passes_through_a_webhook(tmp_path):
     cells = checked(tmp_path, objects, "--event=container-crash", "--event=rollout").data["cells"]
 
     assert [e["event"] for e in cells if e["limits"] and e["workload"] == "Deployment/shop/web"] == ["rollout"]
+
+
+@pytest.mark.parametrize(
+    ("host", "stake"), [("archive-svc", Stake.ALL), ("archive-svc.data", Stake.ALL), ("example.org", None)]
+)
+def test_a_host_may_be_named_after_an_object_in_the_default_namespace(host, stake):
+    """A chart is rendered there when its real namespace is unknown."""
+    assert stake_of_web(*inside("shop", workload(container=env(DB_HOST=host))), *inside("default", DATABASE)) is stake

@@ -52,7 +52,7 @@ class ReachedWorkloads:
     @cached_property
     def _dependencies(self) -> Dependencies:
         namespaces = {each.metadata.namespace for each in self.manifests.written}
-        hosts = _OpenHosts(self.manifests.services, namespaces.union(*(each.destinations for each in self.parts)))
+        hosts = _OpenHosts(self.manifests.services, namespaces, self.parts)
         return find_dependencies(self.manifests, self.request, hosts=hosts)
 
     @cached_property
@@ -104,10 +104,15 @@ def _is_own_wait(need: Dependency) -> bool:
 
 def _may_supply(part: UnknownPart, used: Ref) -> bool:
     """Operators and charts name their objects after the part. Other missing Secrets are taken to be the user's own."""
-    is_named_after_it = f"-{part.ref.name}-" in f"-{used.name}-"
+    is_named_after_it = _is_named_after(part, used.name)
     if part.reaches(used.namespace):
         return used.kind == "Service" or is_named_after_it
-    return is_named_after_it and used.namespace == "default"  # which stands for any that is not written down
+    # `default` stands for any namespace that is not written down.
+    return is_named_after_it and "default" in (used.namespace, *part.destinations)
+
+
+def _is_named_after(part: UnknownPart, name: str) -> bool:
+    return f"-{part.ref.name}-" in f"-{name}-"
 
 
 def _may_notice(part: UnknownPart, template: api.PodTemplate, namespace: str) -> bool:
@@ -131,9 +136,12 @@ def _is_about_own_pods(selector: api.LabelSelector | None, labels: api.Labels) -
 class _OpenHosts(Hosts):
     """Takes every name that a Service could have for a Service, because an unknown part may bring it."""
 
-    def __init__(self, services: Iterable[api.Service], namespaces: Collection[str]) -> None:
+    def __init__(
+        self, services: Iterable[api.Service], namespaces: Collection[str], parts: Sequence[UnknownPart]
+    ) -> None:
         super().__init__(services)
-        self._namespaces = namespaces
+        self._namespaces = {*namespaces}.union(*(each.destinations for each in parts))
+        self._parts = parts
 
     def _matches(self, text: str, namespace: str) -> Iterator[tuple[re.Match[str], api.Service]]:
         for match, service in super()._matches(text, namespace):
@@ -151,6 +159,8 @@ class _OpenHosts(Hosts):
             name, namespace = labels[-2:]
         elif len(labels) == 1 or (len(labels) == 2 and labels[0].rpartition("-")[2].isdecimal()):
             name = labels[-1]
+        elif len(labels) == 2 and any(_is_named_after(each, labels[0]) for each in self._parts):
+            name, namespace = labels
         else:
             return None
         if name in _NO_SERVICES or not name[:1].isalpha():
