@@ -10,6 +10,7 @@ import yaml
 from support.kubernetes.builder import app, as_text, budget, init, mounts, quota, thing, webhook, with_metadata
 from unit.repository.repositories import chart, needs_helm, read, replicas, write
 
+from clusterproof.checker.inputs.repository.guessing.search import read_folder
 from clusterproof.checker.inputs.repository.workspace import Settings
 from clusterproof.checker.inputs.targets.reading_sources import rendered_for_test
 from clusterproof.checker.inputs.targets.release import Release
@@ -200,6 +201,12 @@ def test_a_lost_budget_limits_a_proof_without_events(run, key, has_limit):
     assert (code, "drain-is-not-blocked, but" in text) == (0, has_limit), text
 
 
+def _limited(files):
+    """Return the workloads whose proofs assume something about a namespace."""
+    write(files)
+    return sorted(each.about for each in read_folder(Path(), Settings(programs=True)).limits)
+
+
 def _policy(*exempt, **fields):
     """Return a chart whose webhook leaves out some namespaces."""
     terms = [{"key": "kubernetes.io/metadata.name", "operator": "NotIn", "values": [each]} for each in exempt]
@@ -219,7 +226,7 @@ def _policy(*exempt, **fields):
 )
 def test_an_escape_from_a_webhook_is_a_limit(policy, limited):
     """That is so only if other namespaces would give another answer."""
-    assert sorted(each.about for each in read(policy | _chart("web", app())).limits) == limited
+    assert _limited(policy | _chart("web", app())) == limited
 
 
 @pytest.mark.parametrize(("key", "code"), [("made_up_namespace", 0), ("release", 0), ("namespace", 1)])
@@ -250,6 +257,4 @@ def test_a_wait_across_a_made_up_namespace_is_a_limit(more, limited):
     """In one namespace, the check follows it."""
     web = _chart("web", app(pod=init("until nc -z db 80; do sleep 1; done")), SAME_NAME)
 
-    assert [
-        e.about for e in read(web | _chart("db", app("db")) | _chart("other", app("other"), more)).limits
-    ] == limited
+    assert _limited(web | _chart("db", app("db")) | _chart("other", app("other"), more)) == limited
