@@ -91,6 +91,7 @@ class Source:
         from clusterproof.checker.inputs.targets.reading_sources import rendered_for_test  # loads the model
 
         has_moved = any(unit.earlier_namespace for each in self.request.rendered.values() for unit in each.units)
+        has_moved |= any(each.limits for each in self.request.rendered.values())  # perhaps out of a webhook's reach
         if self.request.rendered_by <= Release.V0_6 or not (has_moved or self.request.sources.values):
             return None
         with InOneLine(), chdir(self.directory):
