@@ -167,7 +167,7 @@ def test_only_a_release_into_its_namespace_excuses_a_dead_service(tmp_path, targ
 
 @pytest.mark.slow
 def test_a_doubt_passes_through_a_webhook(tmp_path):
-    """Its server waits for the database. A restarted container needs no admission."""
+    """Its server waits for the database, but a restarted container needs no admission."""
     hook = webhook("policy", namespaceSelector={"matchLabels": {"kubernetes.io/metadata.name": "shop"}})
     objects = [app("policy", needs="office/mongo: start"), hook, app(namespace="shop"), *inside("office", DATABASE)]
 
