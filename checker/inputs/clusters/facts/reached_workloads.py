@@ -4,7 +4,6 @@ import re
 from collections.abc import Collection, Iterable, Iterator, Sequence
 from functools import cached_property
 
-from clusterproof.checker.inputs.clusters.facts.applications import selected
 from clusterproof.checker.inputs.clusters.facts.dependencies.declarations import LOCK, QUORUM
 from clusterproof.checker.inputs.clusters.facts.dependencies.dependency import Dependency, Origin, Purpose, service_name
 from clusterproof.checker.inputs.clusters.facts.dependencies.discovery import Dependencies, find_dependencies
@@ -12,6 +11,7 @@ from clusterproof.checker.inputs.clusters.facts.dependencies.hosts import Hosts
 from clusterproof.checker.inputs.clusters.facts.named_objects import named_by, pods_in
 from clusterproof.checker.inputs.clusters.facts.reach import UnknownPart
 from clusterproof.checker.inputs.clusters.facts.record import Stake
+from clusterproof.checker.inputs.clusters.selecting import selected
 from clusterproof.checker.inputs.clusters.workload_index import WorkloadIndex
 from clusterproof.checker.inputs.targets.request import Request
 from clusterproof.data_classes import frozen
