@@ -32,7 +32,6 @@ from clusterproof.checker.reports.report_files import Report
 from clusterproof.checker.reports.room_answer import CanLose, room_answer
 from clusterproof.checker.reports.scenario_lines import scenario_lines
 from clusterproof.checker.reports.trace_story import trace_story
-from clusterproof.checker.reports.unread import unknown_pod_lines
 from clusterproof.checker.reports.version import day_of_report, installed_version
 from clusterproof.checker.reports.words import in_files
 from clusterproof.checker.results.cell import LIMITED, MAY_WAIT, CellKey
@@ -296,7 +295,7 @@ def _facts(outcome: ReportData) -> Iterator[tuple[str, tuple[str, ...]]]:
     yield "Capacity", tuple(map(capacity_sentence, subject.capacity))
     yield "Accepted", tuple(accepted_lines(outcome.answers))
     yield "Scope", tuple(filter(None, [subject.scope]))
-    yield "Unchecked", (*subject.excused, *unknown_pod_lines(subject, result))
+    yield "Unchecked", subject.excused
     yield "Part", (subject.part.description,) if subject.part else ()
     yield "Searched", (extent(outcome), *scenario_lines(result), *in_files(result.disk_bytes))
     yield "Based on", tuple(reductions_by_basis(result))
