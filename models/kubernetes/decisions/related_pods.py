@@ -46,7 +46,7 @@ class LabelIndex:
             return ()
         choices: list[list[Key]] = [[(namespace, label)] for label in selector.match_labels.items()]
         among = (each for each in selector.match_expressions if each.operator == "In")
-        choices += ([(namespace, (each.key, value)) for value in each.values] for each in among)
+        choices.extend([(namespace, (each.key, value)) for value in each.values] for each in among)
         choices.append([(namespace, None)])
         return min(choices, key=lambda keys: sum(len(self._positions.get(key, ())) for key in keys))
 

@@ -54,8 +54,7 @@ class SchemaWalk:
 
     def checked(self, value: Json, schema: Schema, steps: Steps) -> Json:
         """The value with None for each part that is skipped, so that it can be decoded."""
-        if isinstance(value, float) and value.is_integer():  # kubectl sends 1.0 as 1
-            value = int(value)
+        value = _as_sent(value)
         if self._is_skipped(value, schema, steps):
             self.skipped.append(steps)
             return None
@@ -106,6 +105,11 @@ class SchemaWalk:
         return Problem(
             steps, f"has an unknown value, unless a later Kubernetes has added it; {advice}", is_certain=False
         )
+
+
+def _as_sent(value: Json) -> Json:
+    """The number 1.0 reaches the API server as 1."""
+    return int(value) if isinstance(value, float) and value.is_integer() else value
 
 
 def _undecodable(value: Json, schema: Schema) -> str:
