@@ -82,10 +82,13 @@ def _unread_part(omission: Omission) -> UnknownPart:
 
 
 def _unknown_objects(manifests: Manifests, declared: Collection[tuple[str, str]]) -> Iterator[UnknownPart]:
+    owners = [*other_owners(manifests, declared)]
+    if not owners:
+        return
     written = {(each.api_version, Ref.to(each)): each for each in manifests.written}
     cluster_scoped = {*_CLUSTER_SCOPED, *_cluster_scoped_kinds(manifests)}
     dumped = {each.namespace for each in manifests.status.pods}
-    for other, has_pods in other_owners(manifests, declared):
+    for other, has_pods in owners:
         part = UnknownPart(ref=Ref.to(other), destinations=frozenset(), has_pods=has_pods, is_read=True)
         found = written.get((other.api_version, part.ref))
         yield part if found is None or found.key[:2] in cluster_scoped else _with_its_reach(part, found, dumped)

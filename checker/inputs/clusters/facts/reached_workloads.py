@@ -20,6 +20,7 @@ from clusterproof.models.kubernetes import api
 from clusterproof.models.kubernetes.api.needs import API_SERVER
 from clusterproof.models.kubernetes.api.refs import Ref
 from clusterproof.models.kubernetes.api.selectors import matches
+from clusterproof.models.kubernetes.decisions.scheduling.pod_topology_spread import hard_constraints
 from clusterproof.models.kubernetes.setup.workloads import full_name, template_of, workloads_of
 
 _NO_SERVICES = ("localhost", "kubernetes", QUORUM, LOCK)
@@ -72,12 +73,17 @@ class ReachedWorkloads:
         index = WorkloadIndex(workloads_of(self.manifests))
         return [Ref.to(each) for budget in self.manifests.pod_disruption_budgets for each in selected(budget, index)]
 
+    @cached_property
+    def _namespaces_with_quotas(self) -> set[str]:
+        return {each.metadata.namespace for each in self.manifests.written if each.kind == "ResourceQuota"}
+
     def _rivals(self, part: UnknownPart) -> Iterator[str]:
         """The workloads whose new pods share a quota with those of a part, or are placed with regard to them."""
-        with_quotas = {each.metadata.namespace for each in self.manifests.written if each.kind == "ResourceQuota"}
         for workload in workloads_of(self.manifests):
             namespace = workload.metadata.namespace
-            shares_a_quota = namespace in with_quotas and part.reaches(namespace) and not part.is_counted
+            shares_a_quota = (
+                namespace in self._namespaces_with_quotas and part.reaches(namespace) and not part.is_counted
+            )
             if shares_a_quota or _may_notice(part, template_of(workload), namespace):
                 yield full_name(workload)
 
@@ -121,7 +127,7 @@ def _may_notice(part: UnknownPart, template: api.PodTemplate, namespace: str) ->
         is_near = term.namespace_selector is not None or any(map(part.reaches, term.namespaces or [namespace]))
         if is_near and not _is_about_own_pods(term.label_selector, template.labels):
             return True
-    spreads = (each for each in template.spec.topology_spread_constraints if each.when_unsatisfiable == "DoNotSchedule")
+    spreads = hard_constraints(template.spec)
     return part.reaches(namespace) and not all(_is_about_own_pods(e.label_selector, template.labels) for e in spreads)
 
 
