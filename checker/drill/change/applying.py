@@ -15,13 +15,13 @@ from clusterproof.checker.inputs.clusters.facts.hooks import recreated_by
 from clusterproof.checker.inputs.clusters.selecting import selects
 from clusterproof.checker.mistakes.changes.appliers import Delivery
 from clusterproof.checker.mistakes.changes.comparison import Change, with_objects
-from clusterproof.checker.mistakes.changes.deployers import ref_to
 from clusterproof.groups import grouped
 from clusterproof.models.kubernetes import api
 from clusterproof.models.kubernetes.api.refs import Ref
 from clusterproof.models.kubernetes.api.selectors import selects_a_leader
 from clusterproof.models.kubernetes.decisions.service_ports import Target, targets
 from clusterproof.models.kubernetes.manifests.backends import address_of
+from clusterproof.models.kubernetes.manifests.resources import ref_to
 from clusterproof.models.kubernetes.manifests.routes import routes
 from clusterproof.models.kubernetes.setup.workloads import Workload, full_name, template_of, workloads_of
 

@@ -9,10 +9,10 @@ from clusterproof.checker.drill.change.headline import tried_in
 from clusterproof.checker.drill.change.ledger import Claim, Entry, Use
 from clusterproof.checker.drill.change.run import ChangeResult
 from clusterproof.checker.inputs.targets.omissions import sentence
-from clusterproof.checker.mistakes.changes.deployers import ref_to
 from clusterproof.groups import grouped
 from clusterproof.models.kubernetes.api.omissions import Omission, Reason
 from clusterproof.models.kubernetes.api.refs import Ref
+from clusterproof.models.kubernetes.manifests.resources import ref_to
 from clusterproof.wording import listed
 
 MAX_LISTED = 6

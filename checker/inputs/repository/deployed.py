@@ -19,7 +19,7 @@ from clusterproof.models.kubernetes.api.omissions import Omission, Reason
 from clusterproof.models.kubernetes.api.refs import Ref
 from clusterproof.models.kubernetes.manifests.contents import Contents
 from clusterproof.models.kubernetes.manifests.errors import one_line
-from clusterproof.models.kubernetes.manifests.resources import Resource
+from clusterproof.models.kubernetes.manifests.resources import Resource, ref_to
 from clusterproof.models.kubernetes.manifests.secret_values import SecretValues
 
 
@@ -128,7 +128,7 @@ def deployed_of(tree: UnitTree, warnings: Iterable[str] = (), **fields: Any) -> 
 def renamed_since_0_6(folders: Iterable[Deployed]) -> dict[str, str]:
     """The name of each object that the guess of release 0.6 put into another namespace, by its name there."""
     units = [unit for each in folders for unit in each.units]
-    refs = [(unit, Ref(e.kind, e.name, e.namespace or "default")) for unit in units for e in unit.resources]
+    refs = [(unit, ref_to(e)) for unit in units for e in unit.resources]
     present = {ref for _, ref in refs}
     moved = {Ref(ref.kind, ref.name, unit.earlier_namespace): ref for unit, ref in refs if unit.earlier_namespace}
     return {str(old): str(new) for old, new in moved.items() if old not in present}

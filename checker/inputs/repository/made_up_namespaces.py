@@ -26,8 +26,7 @@ from clusterproof.checker.inputs.repository.units import Rendered
 from clusterproof.checker.inputs.repository.variants import WORKLOADS
 from clusterproof.groups import grouped
 from clusterproof.limits import Limit, LimitKind
-from clusterproof.models.kubernetes.api.refs import Ref
-from clusterproof.models.kubernetes.manifests.resources import Resource, leaves, with_lines_of, with_text
+from clusterproof.models.kubernetes.manifests.resources import Resource, leaves, ref_to, with_lines_of, with_text
 
 ADVICE = "Set the `namespace` of each source in clusterproof.yaml."
 _CONSTRAINTS = ("HorizontalPodAutoscaler", "NetworkPolicy", "PodDisruptionBudget", "ScaledObject", *FOR_ALL_PODS)
@@ -57,7 +56,7 @@ def _restore_volumes(chart: Rendered, units: Sequence[Rendered]) -> Iterator[Lim
     objects, own = [each for unit in units for each in unit.resources], Group(chart.resources)
 
     def is_waiting(namespace: str, claim: str) -> bool:
-        others = (each for each in objects if _ref(each).namespace == namespace and each not in own.objects)
+        others = (each for each in objects if ref_to(each).namespace == namespace and each not in own.objects)
         return bool(claim) and own.has_claim(claim) and not Group([*others]).has_claim(claim)
 
     volumes = [(unit, each) for unit in units for each in unit.resources if is_waiting(*reserved_claim(each))]
@@ -103,7 +102,7 @@ def _lost_constraints(unit: Rendered, beside: Rendered) -> Iterator[Limit]:
     for constraint in constraints:
         for workload in workloads_of_unit(unit):
             rule, pods = Group([constraint]), Group([workload])
-            is_apart = _ref(constraint).namespace != _ref(workload).namespace
+            is_apart = ref_to(constraint).namespace != ref_to(workload).namespace
             if is_apart and (rule.needs(pods) or any(map(pods.has_pods_for, rule.selectors))):
                 yield limit_of(workload, f"be in another namespace than {constraint.kind}/{constraint.name}")
 
@@ -132,10 +131,6 @@ def workloads_of_unit(unit: Rendered) -> list[Resource]:
     return [each for each in unit.resources if each.kind in WORKLOADS]
 
 
-def _ref(resource: Resource) -> Ref:
-    return Ref(resource.kind, resource.name, resource.namespace or "default")
-
-
 def limit_of(workload: Resource, assumed: str) -> Limit:
     """The limit for an assumption about the namespace of a workload."""
-    return Limit(LimitKind.UNMODELLED_PROGRAM, str(_ref(workload)), assumed, advice=ADVICE)
+    return Limit(LimitKind.UNMODELLED_PROGRAM, str(ref_to(workload)), assumed, advice=ADVICE)

@@ -13,7 +13,7 @@ from typing import Any
 import attrs
 
 from clusterproof.checker.mistakes.changes.appliers import Delivery
-from clusterproof.checker.mistakes.changes.deployers import Lifecycle, is_protected, ref_to
+from clusterproof.checker.mistakes.changes.deployers import Lifecycle, is_protected
 from clusterproof.checker.mistakes.changes.render_errors import RenderErrors, render_errors
 from clusterproof.checker.mistakes.changes.version import Version
 from clusterproof.data_classes import frozen
@@ -21,6 +21,7 @@ from clusterproof.models.kubernetes.api import Manifests
 from clusterproof.models.kubernetes.api.omissions import Omission, Reason
 from clusterproof.models.kubernetes.api.refs import Ref
 from clusterproof.models.kubernetes.api.written import WrittenObject, at, is_part_of, plain
+from clusterproof.models.kubernetes.manifests.resources import ref_to
 from clusterproof.models.kubernetes.manifests.secret_values import SecretValues
 from clusterproof.models.kubernetes.manifests.updates import RefusedUpdate, refused_updates
 from clusterproof.models.kubernetes.manifests.withheld import digest_of

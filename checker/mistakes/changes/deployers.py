@@ -14,15 +14,10 @@ from clusterproof.checker.inputs.repository.units import Rendered
 from clusterproof.checker.mistakes.changes.appliers import FLUX
 from clusterproof.data_classes import frozen
 from clusterproof.models.kubernetes.api.refs import Ref
-from clusterproof.models.kubernetes.manifests.resources import Resource
+from clusterproof.models.kubernetes.manifests.resources import Resource, ref_to
 
 SOURCE_FIELDS = (("sourceRef",), ("chartRef",), ("chart", "spec", "sourceRef"))
 _FINALIZER = "resources-finalizer.argocd.argoproj.io"
-
-
-def ref_to(resource: Resource) -> Ref:
-    """The reference to an object that the model has not read."""
-    return Ref(resource.kind, resource.name, resource.namespace or "default")
 
 
 @frozen(kw_only=True, eq=False)

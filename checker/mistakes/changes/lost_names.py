@@ -14,7 +14,6 @@ from clusterproof.checker.inputs.clusters.facts.named_objects import named_by, n
 from clusterproof.checker.inputs.clusters.facts.simplifying import keys_in
 from clusterproof.checker.inputs.targets.request import Request
 from clusterproof.checker.mistakes.changes.comparison import Change, Path, with_objects
-from clusterproof.checker.mistakes.changes.deployers import ref_to
 from clusterproof.data_classes import frozen
 from clusterproof.models.kubernetes.api import Manifests, Service, Source
 from clusterproof.models.kubernetes.api.refs import PART, Ref
@@ -22,7 +21,7 @@ from clusterproof.models.kubernetes.api.written import WrittenObject, at, items_
 from clusterproof.models.kubernetes.manifests.certificates import served_secrets
 from clusterproof.models.kubernetes.manifests.filled_keys import keys_written_by, targets_of
 from clusterproof.models.kubernetes.manifests.kinds import CLUSTER_SCOPED
-from clusterproof.models.kubernetes.manifests.resources import Resource
+from clusterproof.models.kubernetes.manifests.resources import Resource, ref_to
 from clusterproof.models.kubernetes.manifests.routes import Route, routes
 
 _OWNERS_OF_SECRETS = ("ExternalSecret", "SealedSecret")

@@ -5,10 +5,11 @@ from collections.abc import Sequence
 
 from clusterproof.checker.inputs.repository.helm import asks_for_values
 from clusterproof.checker.inputs.repository.units import FILES, Rendered
-from clusterproof.checker.mistakes.changes.deployers import lineage, ref_to
+from clusterproof.checker.mistakes.changes.deployers import lineage
 from clusterproof.checker.mistakes.changes.version import UnitKey, Version
 from clusterproof.data_classes import frozen
 from clusterproof.models.kubernetes.api.omissions import Omission, Reason
+from clusterproof.models.kubernetes.manifests.resources import ref_to
 
 
 @frozen(kw_only=True)

@@ -14,14 +14,14 @@ from clusterproof.checker.inputs.repository.deployed import Deployed
 from clusterproof.checker.inputs.repository.units import BASE, Rendered, Skipped, Unit
 from clusterproof.checker.inputs.targets.programs import KUSTOMIZE
 from clusterproof.checker.mistakes.changes.appliers import Delivery, deliveries
-from clusterproof.checker.mistakes.changes.deployers import GitOpsObject, deployers_in, lineage, ref_to
+from clusterproof.checker.mistakes.changes.deployers import GitOpsObject, deployers_in, lineage
 from clusterproof.data_classes import frozen
 from clusterproof.models.kubernetes.api import Manifests
 from clusterproof.models.kubernetes.api.omissions import Omission, Reason
 from clusterproof.models.kubernetes.api.operators import makes_pods
 from clusterproof.models.kubernetes.api.refs import Ref
 from clusterproof.models.kubernetes.api.written import plain
-from clusterproof.models.kubernetes.manifests.resources import Resource
+from clusterproof.models.kubernetes.manifests.resources import Resource, ref_to
 from clusterproof.paths import relative_path
 
 REVISION = "revision"

@@ -9,13 +9,13 @@ from clusterproof.checker.inputs.clusters.facts.named_objects import named_by, p
 from clusterproof.checker.inputs.clusters.facts.storage import claims_of
 from clusterproof.checker.inputs.clusters.selecting import selects
 from clusterproof.checker.mistakes.changes.comparison import Change
-from clusterproof.checker.mistakes.changes.deployers import ref_to
 from clusterproof.checker.mistakes.notes import Basis, Note, note_on
 from clusterproof.checker.mistakes.rule import ManifestFacts, error, warning
 from clusterproof.groups import grouped
 from clusterproof.models.kubernetes.api import StatefulSet
 from clusterproof.models.kubernetes.api.refs import ADDRESS, PART, Ref
 from clusterproof.models.kubernetes.api.written import WrittenObject, plain
+from clusterproof.models.kubernetes.manifests.resources import ref_to
 from clusterproof.models.kubernetes.manifests.routes import routes
 from clusterproof.models.kubernetes.setup.workloads import Workload, template_of, workloads_of
 

@@ -10,6 +10,7 @@ from attrs import Factory, evolve
 
 from clusterproof.data_classes import frozen
 from clusterproof.models.kubernetes.api import Source
+from clusterproof.models.kubernetes.api.refs import Ref
 from clusterproof.models.kubernetes.api.setters import FieldPath, Setters, setter_of
 from clusterproof.models.kubernetes.api.yaml_nodes import (
     Entry,
@@ -216,3 +217,8 @@ def in_default_namespace(resource: Resource, namespace: str) -> Resource:
     if not namespace or resource.namespace or resource.kind in CLUSTER_SCOPED:
         return resource
     return evolve(resource, node=with_text(resource.node, ("metadata", "namespace"), namespace))
+
+
+def ref_to(resource: Resource) -> Ref:
+    """The reference to an object that the model has not read."""
+    return Ref(resource.kind, resource.name, resource.namespace or "default")
