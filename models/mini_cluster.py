@@ -152,7 +152,7 @@ def evict_pod(c: Cluster, p: PodId) -> None:
 
 @scheduler.action
 def bind(c: Cluster, p: PodId) -> None:
-    """A pending pod gets a node with a fresh lease and room."""
+    """A pending pod gets a node with a fresh lease and free capacity."""
     pod = require(c.pods.get(p))
     require(pod.phase is Phase.PENDING)
     pod.node = choose((n for n, node in c.nodes.items() if node.fresh and c.load(n) < c.capacity), label="node")
@@ -262,7 +262,7 @@ def at_most_the_desired_pods(c: Cluster) -> Claims:
 
 @always
 def no_node_is_overfull(c: Cluster) -> Claims:
-    """No node holds more pods than it has room for."""
+    """No node holds more pods than its capacity allows."""
     for n in c.nodes:
         yield claim(c.load(n) <= c.capacity, "a node holds at most its capacity", n)
 

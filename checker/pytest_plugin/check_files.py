@@ -270,7 +270,8 @@ class PropertyItem(FileItem):
         if finding.traces[0] is trace:
             return trace_text(trace, "", WIDTH, names=names) + saved
         first = with_object(finding.traces[0].property_name, finding.traces[0].object_name)
-        rows = [("room", [f"the same shortage as for {first}", *shortage_lines(trace.shortage)]), *fix_rows([trace])]
+        shortage = [f"the same shortage as for {first}", *shortage_lines(trace.shortage)]
+        rows = [("capacity", shortage), *fix_rows([trace])]
         return "\n".join([title(trace), *Terminal(WIDTH, names=names).rows(rows, COLUMN), saved])
 
     def _command(self) -> str:

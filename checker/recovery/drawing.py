@@ -69,7 +69,7 @@ def explore_events(subject: Subject, search: OneSearch, progress: ProgressLine, 
     """One verdict for each property and object. The time limit counts from now. draws: False only plays each alone."""
     plan = EventPlan.of(subject)
     if not subject.system.is_timed:
-        raise UsageError("explore plays events with a clock; leave --timing untimed out, or use check")
+        raise UsageError("explore simulates events with a clock; leave --timing untimed out, or use check")
     if not plan.groups:
         return CheckResult(engine="explore", timing=subject.system.timing)
     plan = for_simulations(plan)

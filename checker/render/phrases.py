@@ -155,7 +155,7 @@ def reasons(trace: Trace, *, brief: bool = False, with_fixes: bool = True) -> li
     else:
         happened = [*map(printable, (*why.blame, *what_happened(why)))] or (_false_since(trace) if says else [])
         parts = [("expected", says), ("happened", [*happened, *details])]
-        parts += [("room", [*map(printable, shortage_lines(trace.shortage))])] if trace.shortage else []
+        parts += [("capacity", [*map(printable, shortage_lines(trace.shortage))])] if trace.shortage else []
         parts += ((heading, [*map(printable, lines)]) for heading, lines in fix_rows([trace] if with_fixes else []))
     return [(heading, lines) for heading, lines in parts if lines]
 

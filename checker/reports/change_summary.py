@@ -61,6 +61,6 @@ def _other_items(outcome: ReportData, gaps: Sequence[Gap]) -> Iterator[Item]:
     for state in ("known", "accepted"):
         if cells := dict.fromkeys(f"{e.about} ({e.after or e.name})" for e in outcome.answers if e.state == state):
             yield Item(state, listed(cells))
-    yield from (Item("limit", str(each)) for each in outcome.result.shown_caveats)
+    yield from (Item("caveat", str(each)) for each in outcome.result.shown_caveats)
     if names := [each.about for each in gaps if not each.fails]:
         yield Item("left out", listed(names))

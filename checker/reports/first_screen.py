@@ -194,7 +194,7 @@ def _above_table(outcome: ReportData) -> Iterator[str]:
         if outcome.simulated_count:
             text += f', except where the table shows "{SIMULATED}"'
         if outcome.has_limits:
-            text += ", with the limitations below"
+            text += ", with the caveats below"
         yield from headline(outcome.terminal, Verdict.PROVED, f"{text}: {', '.join(names)}", [])
 
 
@@ -231,9 +231,7 @@ def _others(outcome: ReportData) -> Iterator[str]:
 def _but(limits: Sequence[Limit]) -> str:
     """The first limits of a proof."""
     merged = [*merged_limits(limits, MAX_ASSUMED)]
-    more = (
-        f" Add -v to see {counted(len(merged) - MAX_ASSUMED, 'more limitation')}." if len(merged) > MAX_ASSUMED else ""
-    )
+    more = f" Add -v to see {counted(len(merged) - MAX_ASSUMED, 'more caveat')}." if len(merged) > MAX_ASSUMED else ""
     return but(merged[:MAX_ASSUMED]) + more
 
 
@@ -289,7 +287,7 @@ def _scope(outcome: ReportData) -> Iterator[tuple[str, Iterable[str]]]:
     yield "assumed", specific
     shown = {name for name, found in outcome.verdicts_by_property.items() if found == {Verdict.PROVED}}
     limits = {limit: names for limit, names in result.caveats.items() if shown.isdisjoint(names) and not result.cells}
-    yield "limit", _first_lines([f"{listed(names, MAX_NAMES)}: {limit}" for limit, names in limits.items()])
+    yield "caveat", _first_lines([f"{listed(names, MAX_NAMES)}: {limit}" for limit, names in limits.items()])
     warnings = [
         *outcome.without_recovery,
         *outcome.without_object,

@@ -164,7 +164,7 @@ def _headline_of_cells(outcome: ReportData) -> str:
         found = (each for each in outcome.answers if each.state == state)
         if names := {f"{each.about} after {each.after}" if each.after else str(each): None for each in found}:
             return f"{words}: {listed(names, MAX_OBJECTS)}."
-    limits = ", with the limitations below the table" if outcome.has_limits else ""
+    limits = ", with the caveats below the table" if outcome.has_limits else ""
     reason = f"{capitalized(outcome.exit_reason)}{limits}"
     return f"{'; '.join([reason, *outcome.exit_counts])}."
 
@@ -207,7 +207,7 @@ def _headline(outcome: ReportData) -> str:
         return "The random search found no counterexample. This is not a proof."
     if count[Verdict.UNDETERMINED]:
         return f"Nothing was refuted, and {count[Verdict.UNDETERMINED]} of {properties(len(verdicts))} have no answer."
-    extent = "with the limitations that the table names" if outcome.result.caveats else "whatever happens in this scope"
+    extent = "with the caveats that the table names" if outcome.result.caveats else "whatever happens in this scope"
     return f"{properties(len(verdicts))} hold{'s' * (len(verdicts) == 1)}, {extent}."
 
 

@@ -188,7 +188,7 @@ class ReportData:
 
     def exit_line(self) -> str:
         """The exit code with its reason, and the counts of what that reason does not cover."""
-        limits = ", with the limitations above" if self.exit_reason == ALL_PROVED and self.has_limits else ""
+        limits = ", with the caveats above" if self.exit_reason == ALL_PROVED and self.has_limits else ""
         of_input = (printable(each.briefly()) for each in self.subject.input_limits)
         return "; ".join([f"exit code {self.exit_code}: {self.exit_reason}{limits}", *self.exit_counts, *of_input])
 
@@ -247,7 +247,7 @@ class ReportData:
         elif self.exit_code == 2 and self.evidence.has_failed:
             reason = "a file could not be written"
         if self.exit_code == 3 and worst in (Verdict.PROVED, None) and self.strict:
-            what = "warnings" if self.warnings or self.mistake_warnings else "limitations"
+            what = "warnings" if self.warnings or self.mistake_warnings else "caveats"
             reason = f"there are {what}, and --strict was given"
         elif self.exit_code == 0 and worst is Verdict.UNDETERMINED and not self.result.coverage:
             reason = "UNDETERMINED is allowed"

@@ -125,7 +125,7 @@ def comment_text(report: Report) -> str:
             *(item_of("finding", each) for each in found),
             *(Item(each.kind, each.text) for each in report.missing if each.fails),
             *warning_items(report.answers),
-            *(Item("limit", each.text) for each in report.limits),
+            *(Item("caveat", each.text) for each in report.limits),
         ],
         footer=" ".join(gap.text for gap in report.missing[:1] if not gap.fails),
     )

@@ -302,7 +302,7 @@ def _reservations(outcome: ReportData, waiting: Sequence[str], *, has_limits: bo
     if outcome.subject.room and (others := outcome.subject.room.others_without_room):
         yield f"{_names(others)}, for which the table has no row, may not fit on any node"
     if has_limits:
-        yield "the limits below the table apply"
+        yield "the caveats below the table apply"
     if outcome.subject.omitted:
         yield "a part of the input was not checked"
 

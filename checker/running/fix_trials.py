@@ -134,7 +134,8 @@ def _judged(
     elif len(own) == len(wanted) and all(map(_has_passed_its_runs, own)):
         effect, named, reason = Effect.NOT_FOUND, [], ""
     elif result.cells and not (own or any(wanted.values())):
-        effect, named, reason = Effect.UNDECIDED, [], "no pod lacks room then, but pods without a row are not searched"
+        effect, named = Effect.UNDECIDED, []
+        reason = "no pod lacks capacity then, but pods without a row are not searched"
     else:
         parts = parts_of(next((one.reason for one in own if one.reason), ""))
         effect, named = Effect.UNDECIDED, []

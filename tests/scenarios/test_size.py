@@ -198,9 +198,7 @@ def test_the_first_line_names_a_property_that_only_some_cells_prove(check):
     """A drain is about nodes, so the property has no verdict of its own."""
     run = check("--event upgrade --property drain-is-not-blocked", workload(replicas=8), SMALL, budget())
 
-    assert (
-        '1 property, except where the table shows "simulated", with the limitations below: drain-is-not' in run.screen
-    )
+    assert '1 property, except where the table shows "simulated", with the caveats below: drain-is-not' in run.screen
 
 
 @pytest.mark.slow

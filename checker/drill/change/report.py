@@ -200,7 +200,7 @@ def _restart(rollout: Rollout) -> str:
         return "Restarts, and whether that goes well depends on an assumption"
     if cell.grade is Grade.SOME:
         return f"Restarts, and some requests fail for {duration(cell.partly_seconds)}"
-    return "" if rollout.completes else "Its rollout was not played"
+    return "" if rollout.completes else "Its rollout was not simulated"
 
 
 def _limits(found: ChangeResult) -> Iterator[str]:

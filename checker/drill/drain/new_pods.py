@@ -156,7 +156,7 @@ def _quotas(cluster: Snapshot, new: PlacedPod) -> Iterator[Factor]:
     refused = (name for name, real in cluster.present.workloads.items() if real.is_refused)
     rivals = [name for name in refused if Ref.named(name).namespace == new.namespace]
     for quota in quotas:
-        yield from (Factor(Condition.ADMITS, Ref.to(quota), f"{name} may take the room first") for name in rivals)
+        yield from (Factor(Condition.ADMITS, Ref.to(quota), f"{name} may use up the quota first") for name in rivals)
         if unspecified := resource_quota.constraints(quota.hard, new.spec):
             why = f"it must specify {series(unspecified)}"
         elif exceeded := resource_quota.exceeded(quota.hard, used, resource_quota.pod_compute_usage(new.spec)):

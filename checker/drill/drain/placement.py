@@ -142,7 +142,7 @@ class Placer:
         disks = [each for each in self._volumes_of(new) if not allows_several_nodes(each.access_modes)]
         nominated = {each.status.nominated_node: each for each in self._pending}
         if all(each in nominated for each in nodes):
-            yield f"{nominated[nodes[0]].ref} may take the room first"
+            yield f"{nominated[nodes[0]].ref} may take the free capacity first"
         for other in self._pending:
             if any(each in disks for each in self._volumes_of(other.placed)):
                 yield f"{other.ref} may take its volume first"

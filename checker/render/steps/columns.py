@@ -53,7 +53,7 @@ def columns_of(trace: Trace, rows: Sequence[int], room: float) -> tuple[list[Col
     fields.sort(key=lambda each: not each.is_read)
     hidden = [each.path for each in fields if each.changes and each not in chosen]
     constant = [f"{each.path} {each.values[0]}" for each in fields if not each.changes and each not in chosen]
-    notes = [("no room", f"{counted(len(hidden), 'more changing field')}: {listed(hidden)}")] if hidden else []
+    notes = [("not shown", f"{counted(len(hidden), 'more changing field')}: {listed(hidden)}")] if hidden else []
     if constant:
         notes.append(("unchanged", listed(constant, MAX_LISTED)))
     return [chosen[each] for each in fields if each in chosen], notes

@@ -112,7 +112,7 @@ class _Canvas:
         self.notes = [*_notes(trace), *notes]
         if len(rows) > len(own) + MAX_ROWS:
             which = "the other steps from" if own else "steps"
-            self.notes.append(("no room", f"{which} 1 to {rows[-MAX_ROWS][0] - 1}; the trace has all"))
+            self.notes.append(("not shown", f"{which} 1 to {rows[-MAX_ROWS][0] - 1}; the trace has all"))
         self.width = round(max(MIN_WIDTH, self.right + self._width_of_table() + MARGIN))
         self.further = [*map(self._further_lines, range(len(self.rows)))]
         height = MAX_HEIGHT - AROUND_ROWS - math.fsum(self.further) - (SIZE + 6) * len(self.notes)

@@ -134,7 +134,7 @@ def test_a_full_disk_proves_nothing(failing: int) -> None:
         found = checked()
 
     assert {one.verdict for one in found.properties} == {Verdict.UNDETERMINED}
-    assert "no room for temporary files: No space left on device" in found.properties[0].reason
+    assert "no space for temporary files: No space left on device" in found.properties[0].reason
 
 
 @pytest.mark.slow

@@ -60,7 +60,7 @@ class Overflow:
                 check_room(size)
                 self.file = ArrayFile()
             except OSError as error:
-                raise CheckpointError(f"{path}: {cut.why}, and no room for temporary files: {error}") from None
+                raise CheckpointError(f"{path}: {cut.why}, and no space for temporary files: {error}") from None
         return self.file
 
     def kept(self, array: NDArray[Any]) -> NDArray[Any]:
@@ -114,5 +114,5 @@ def using_files(why: str = "") -> Iterator[None]:
     try:
         yield
     except OSError as error:
-        reason = StopReason(f"{why}no room for temporary files: {error.strerror or error}", StoppedBy.MEMORY)
+        reason = StopReason(f"{why}no space for temporary files: {error.strerror or error}", StoppedBy.MEMORY)
         raise Cut(reason, by_chance=True) from None
