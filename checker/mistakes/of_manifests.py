@@ -19,7 +19,7 @@ from clusterproof.checker.mistakes.rules.table import OF_ONE_VERSION
 from clusterproof.checker.mistakes.unread import unread_in
 from clusterproof.checker.results.mistake import VALIDATION_CODES, Consequence, Mistake
 from clusterproof.models.kubernetes.api import Manifests
-from clusterproof.models.kubernetes.api.refs import Ref
+from clusterproof.models.kubernetes.api.refs import ADDRESS, PART, Ref
 from clusterproof.models.kubernetes.manifests.backends import read_backends
 from clusterproof.models.kubernetes.manifests.kinds import CLUSTER_SCOPED
 from clusterproof.models.kubernetes.manifests.network_policies import NETWORK_POLICY
@@ -47,8 +47,9 @@ def mistakes_in(inputs: Inputs, request: Request) -> tuple[Mistake, ...]:
 
 
 def _is_asked_about(note: Note, namespace: str) -> bool:
-    """A dump is read with all its namespaces, also with -n."""
-    namespaces = {each.namespace for each in note.objects if each.kind not in CLUSTER_SCOPED}
+    """A dump is read with all its namespaces, also with -n. A field or an address has no namespace of its own."""
+    objects = (each for each in note.objects if each.kind not in (PART, ADDRESS))
+    namespaces = {each.namespace for each in objects if each.kind not in CLUSTER_SCOPED}
     return not namespace or not namespaces or namespace in namespaces
 
 

@@ -144,3 +144,14 @@ def test_a_chart_may_ask_for_a_removed_version(tmp_path: Path, asked: str, is_op
     way = Delivery(written=read(text).written[0], rendered=Rendered(Unit(CHART, "a"), releases=[call]))
 
     assert way.may_choose_api_version == is_open
+
+
+def test_a_namespace_hides_no_mistake_of_the_whole_cluster() -> None:
+    """With -n, an invalid object that has no namespace still fails, and one of another namespace does not."""
+    rules = [{"apiGroups": [""], "resources": ["pods"], "verbs": "get"}]
+    roles = (thing(kind, "reader", "rbac.authorization.k8s.io/v1", rules=rules) for kind in ("ClusterRole", "Role"))
+    inputs = Inputs(applied=(read(*roles),), topology=managed_topology())
+
+    (only,) = mistakes_in(inputs, Request(namespace="shop"))
+
+    assert (only.code, only.objects[0]) == ("invalid-field", "ClusterRole/reader")
