@@ -4,7 +4,7 @@ from __future__ import annotations
 
 from collections.abc import Iterator
 
-from clusterproof.checker.inputs.clusters.shared_servers import shared_servers
+from clusterproof.checker.inputs.clusters.shared_servers import needed_workers, shared_servers
 from clusterproof.checker.recovery.plan import EventPlan
 from clusterproof.checker.recovery.questions import Question
 from clusterproof.limits import Limit, LimitKind
@@ -24,11 +24,13 @@ def spared_node_limits(plan: EventPlan, question: Question) -> Iterator[Limit]:
     """The limit that all cells of a question share."""
     if not question.effects.fails_a_worker:
         return
-    nodes = plan.whole.described.topology.nodes
+    topology = plan.whole.described.topology
+    nodes = topology.nodes
+    needed = [*(each for each in shared_servers(nodes) if not each.can_be_lost), *needed_workers(topology)]
     if loses_the_only_node(plan, question):
         yield Limit(LimitKind.ONLY_NODE, nodes[0].name, "worker" if nodes[0].can_be_lost else "node")
-    elif spared := [each.name for each in shared_servers(nodes) if not each.can_be_lost]:
-        yield Limit(LimitKind.CONTROL_PLANE_NODE, series(spared, "or"))
+    elif needed:
+        yield Limit(LimitKind.CONTROL_PLANE_NODE, series([each.name for each in needed], "or"))
 
 
 def input_limits(plan: EventPlan) -> tuple[Limit, ...]:

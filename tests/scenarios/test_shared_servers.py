@@ -56,6 +56,15 @@ def test_a_needed_server_is_the_exception() -> None:
     assert (full.exit_code, input_limits(full)) == (1, ["control-plane-node"])
 
 
+@pytest.mark.parametrize(("count", "expected"), [(1, ("PROVED, but", ["control-plane-node"])), (3, ("PROVED", []))])
+def test_a_node_with_only_etcd_may_be_needed(count: int, expected: tuple[str, list[str]]) -> None:
+    """A member of etcd without an API server counts as a worker, but its loss is proved only if a quorum is left."""
+    members = [node(f"etcd-{n}", {"node-role.kubernetes.io/etcd": "true"}, {"cpu": 2}) for n in range(count)]
+    cluster = [*members, *servers(1, taints=[{"key": "server", "effect": "NoSchedule"}]), *nodes(1)]
+
+    assert cell_of(checked([WEB], cluster)) == expected
+
+
 def test_the_quorum_counts_ready_members() -> None:
     """The control plane needs a server if another one is down, or if that server alone runs etcd."""
     first, *others = [*servers(3), *nodes(1)]

@@ -9,7 +9,7 @@ import attrs
 from clusterproof.checker.inputs.clusters.inputs import Inputs
 from clusterproof.models.kubernetes.api import NodeSpec, Topology
 from clusterproof.models.kubernetes.api.status import HEALTH_TAINTS, READY_TAINTS
-from clusterproof.models.kubernetes.api.topology import has_quorum_without
+from clusterproof.models.kubernetes.api.topology import ETCD_ROLE, has_quorum_without
 
 INSTANCE_TYPE = "node.kubernetes.io/instance-type"
 _DOWN = frozenset(READY_TAINTS.values())
@@ -19,6 +19,12 @@ def shared_servers(nodes: Collection[NodeSpec]) -> list[NodeSpec]:
     """The control-plane nodes from which no lasting taint keeps pods away."""
     servers = (each for each in nodes if each.role != "worker")
     return [e for e in servers if all(t.effect == "PreferNoSchedule" or t.key in HEALTH_TAINTS for t in e.taints)]
+
+
+def needed_workers(topology: Topology) -> list[NodeSpec]:
+    """The nodes that count as workers because they run no API server, but without which etcd has no quorum."""
+    members = (each for each in topology.nodes if each.role == "worker" and ETCD_ROLE in each.labels)
+    return [each for each in members if not _works_without(topology, each)]
 
 
 def with_shared_servers(inputs: Inputs) -> Inputs:
