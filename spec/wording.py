@@ -1,6 +1,7 @@
 """Counts and lists, as every message of the language, the models and the checker writes them."""
 
 from collections.abc import Iterable, Sequence
+from itertools import zip_longest
 
 
 def counted(number: int, noun: str) -> str:
@@ -103,3 +104,13 @@ def duration(seconds: float) -> str:
         hours, rest = divmod(minutes, 60)
         whole = f"{hours}h"
     return f"{whole}{rest:02d}" if rest else whole
+
+
+def aligned(rows: Sequence[Sequence[str]]) -> list[str]:
+    """The lines of a table, with two spaces between its columns.
+
+    >>> aligned([("NODE", "STATUS"), ("n1", "Ready")])
+    ['NODE  STATUS', 'n1    Ready']
+    """
+    widths = [max(map(len, column)) for column in zip_longest(*rows, fillvalue="")]
+    return ["  ".join(map(str.ljust, row, widths)).rstrip() for row in rows]

@@ -3,14 +3,13 @@
 from __future__ import annotations
 
 from collections.abc import Iterator, Sequence
-from itertools import zip_longest
 
 from clusterproof.checker.render.escape import printable
 from clusterproof.checker.render.shortages.text import amount_text
 from clusterproof.checker.reports.terminal import Terminal
 from clusterproof.checker.results.capacity import Capacity, Fit, Loss
 from clusterproof.groups import grouped
-from clusterproof.wording import counted, some_of
+from clusterproof.wording import aligned, counted, some_of
 
 COLUMN = 12
 MAX_NAMES = 3
@@ -59,7 +58,8 @@ def capacity_lines(found: Sequence[Capacity], terminal: Terminal, *, is_whole: b
         yield from terminal.row("" if number else "CAPACITY", text, COLUMN)
     for capacity in (each for each in with_table if each.worst.left):
         yield ""
-        yield from _aligned(capacity_table(capacity, is_whole=is_whole))
+        rows = [[*map(printable, row)] for row in capacity_table(capacity, is_whole=is_whole)]
+        yield from (f"  {line}" for line in aligned(rows))
 
 
 def _about_waiting_pods(capacity: Capacity) -> Iterator[str]:
@@ -99,10 +99,3 @@ def _amount(loss: Loss, resource: str) -> str:
         return "-"
     amount = loss.left[resource]
     return f"{amount_text(resource, abs(amount))} {'missing' if amount < 0 else 'left'}"
-
-
-def _aligned(rows: Sequence[Sequence[str]]) -> Iterator[str]:
-    cells = [[*map(printable, row)] for row in rows]
-    widths = [max(map(len, column)) for column in zip_longest(*cells, fillvalue="")]
-    for row in cells:
-        yield "  " + "  ".join(map(str.ljust, row, widths)).rstrip()

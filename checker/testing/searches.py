@@ -107,16 +107,13 @@ def explore(
 
     _require_system(system)
     properties = _names(properties)
-    if examples is not None and (type(examples) is not int or examples < 1):
-        raise UsageError(f"examples: {examples!r} is not a positive whole number; write one, such as 100")
+    _require_count(examples)
     profile = profile or conventions.default_profile()
     seed = conventions.default_seed(profile) if seed is None else seed
     notes = [row("seed", f"{seed}; explore(..., seed={seed}) repeats this search")]
     database = conventions.default_database() if isinstance(database, EllipsisType) else database
     if database is not None:
-        caller = traceback.extract_stack(limit=2)[0]
-        test = current_test().name or f"{caller.filename}::{caller.name}"
-        database = DatabaseSection(database, f"{test!a}\0".encode())
+        database = DatabaseSection(database, _key_of_test(traceback.extract_stack(limit=2)[0]))
     if source := source_of(system):
         from clusterproof.checker.answering import exploring
         from clusterproof.checker.running import one_search
@@ -170,6 +167,18 @@ def explore_overlaps(
         raise PropertyFailed(f"\n{report.text}{row('seed', str(seed))}")
     if source.request.properties or source.asked.events:
         explore(system, bounds=Bounds(seconds=seconds), seed=seed, out=out)
+
+
+def _require_count(examples: object) -> None:
+    __tracebackhide__ = True
+    if examples is not None and (type(examples) is not int or examples < 1):
+        raise UsageError(f"examples: {examples!r} is not a positive whole number; write one, such as 100")
+
+
+def _key_of_test(caller: traceback.FrameSummary) -> bytes:
+    """Tells the examples of one test from the others in a database."""
+    test = current_test().name or f"{caller.filename}::{caller.name}"
+    return f"{test!a}\0".encode()
 
 
 def _require_system(given: object) -> None:

@@ -144,8 +144,6 @@ def cluster_system(
     constants, searches = model.constants, searches or Searches()
     initial, found = model.initial(searches, keep_going, remember, first_only=first_only, max_states=max_states)
     kills_processes = scope.fault_budgets()["kill-process"].budget != 0
-    under_way = any(c.kubectl.applied < c.kubectl.to_apply for c in initial)
-    budgets = {**scope.action_budgets(apply_is_under_way=under_way, has_needs=constants.has_needs), **further}
     assumed = assumptions(constants, applied, scope.start, scope.deployed, found)
     placed = found if scope.start == "deployed" else None
     may_end = scope.asks_for_recovery and placed is not None and placed.complete and not placed.endless
@@ -153,7 +151,7 @@ def cluster_system(
         initial,
         components=model.components,
         properties=properties,
-        budgets=budgets,
+        budgets={**_budgets(scope, constants, initial), **further},
         domains=model.domains,
         timing=scope.timing,
         alike={} if components and not scope.own else alike_ids(constants, kills_processes=kills_processes),
@@ -167,6 +165,11 @@ def cluster_system(
         object_names={f"Deployment/{d}": constants.full_name_of(d) for d in constants.deployments},
     )
     return system, found
+
+
+def _budgets(scope: Scope, constants: ClusterScope, initial: Sequence[Cluster]) -> Mapping[Action[...], Budget]:
+    under_way = any(c.kubectl.applied < c.kubectl.to_apply for c in initial)
+    return scope.action_budgets(apply_is_under_way=under_way, has_needs=constants.has_needs)
 
 
 def _exchanged(

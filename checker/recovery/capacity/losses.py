@@ -187,5 +187,4 @@ def _may_lack_room(removal: Removal) -> list[MovingPod]:
 
 def _may_preempt_by_rule(load: Load, pods: Pods) -> bool:
     """A pod also preempts one that a rule keeps it from, whatever the room. The bound does not follow that victim."""
-    related = (load.pods[name] for name in pods.related if name in load.pods)
-    return pods in load.preempting and any(each.pod.spec.priority < pods.pod.spec.priority for each in related)
+    return pods in load.preempting and load.avoids_lower_priority(pods)

@@ -9,14 +9,12 @@ from collections.abc import Iterable, Iterator, Mapping, Sequence
 
 import attrs
 
+from clusterproof.checker.recovery.room.packing import allowed_by_pod_rules
 from clusterproof.checker.recovery.room.pods import Pods
 from clusterproof.data_classes import frozen
 from clusterproof.models.kubernetes.api import NodeSpec
 from clusterproof.models.kubernetes.components.scheduler import UNREACHABLE_NO_SCHEDULE
 from clusterproof.models.kubernetes.decisions.scheduling.filling import Amounts
-from clusterproof.models.kubernetes.decisions.scheduling.inter_pod_affinity import inter_pod_affinity
-from clusterproof.models.kubernetes.decisions.scheduling.node_ports import node_ports
-from clusterproof.models.kubernetes.decisions.scheduling.pod_topology_spread import pod_topology_spread
 from clusterproof.models.kubernetes.decisions.scheduling.snapshot import NodeInfo
 
 Residents = Sequence[tuple[Pods, Amounts]]
@@ -33,11 +31,7 @@ class Neighbours:
 
     def allowed(self, on_node: Mapping[str, Residents], pods: Pods, nodes: Iterable[str]) -> Iterator[str]:
         """Those of some nodes on which the rules allow one more pod."""
-        if not pods.related and not pods.pod.spec.required_pod_affinity:
-            return iter(nodes)
-        infos = {each.name: self._info(each, on_node[each.name], pods) for each in self.nodes}
-        everywhere, filters = [*infos.values()], (node_ports, pod_topology_spread, inter_pod_affinity)
-        return (n for n in nodes if not any(each(pods.pod, infos[n], everywhere) for each in filters))
+        return allowed_by_pod_rules(pods, nodes, (self._info(each, on_node[each.name], pods) for each in self.nodes))
 
     def _info(self, node: NodeSpec, running: Residents, pods: Pods) -> NodeInfo:
         n, related = node.name, pods.related

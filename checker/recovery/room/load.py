@@ -128,6 +128,11 @@ class Load:
                 found[n].append((each, requests))
         return found
 
+    def avoids_lower_priority(self, pods: Pods) -> bool:
+        """Whether a rule connects a workload to one that it may preempt, whatever the room."""
+        related = (self.pods[name] for name in pods.related if name in self.pods)
+        return any(each.pod.spec.priority < pods.pod.spec.priority for each in related)
+
     @cached_property
     def preempting(self) -> frozenset[Pods]:
         """The workloads that may evict others if they fit nowhere."""

@@ -93,12 +93,9 @@ class Packing:
 
     def allowed(self, pods: Pods, nodes: Iterable[str]) -> Iterator[str]:
         """Those of some nodes on which the rules about other pods allow one more pod."""
-        if not pods.related and not pods.pod.spec.required_pod_affinity:
-            return iter(nodes)
         specs = self.load.scope.nodes.values()
-        infos = {each.name: NodeInfo(spec=each, pods=self._related_on(each.name, pods)) for each in specs}
-        everywhere = [*infos.values()]
-        return (n for n in nodes if not any(each(pods.pod, infos[n], everywhere) for each in _POD_FILTERS))
+        infos = (NodeInfo(spec=each, pods=self._related_on(each.name, pods)) for each in specs)
+        return allowed_by_pod_rules(pods, nodes, infos)
 
     def _related_on(self, n: str, pods: Pods) -> tuple[PlacedPod, ...]:
         there = (*(each for each, _ in self.on_node[n]), *(each for each in self.load.daemon_sets if n in each.nodes))
@@ -113,6 +110,15 @@ class Packing:
         daemons = ((each, n) for each in self.load.daemon_sets for n in sorted(each.nodes - each.homes))
         further = grouped((each.name, n) for each, n in (*daemons, *self.added))
         return Placement(has_dump=any(each.placed for each in self.load.pods.values()), further=further)
+
+
+def allowed_by_pod_rules(pods: Pods, nodes: Iterable[str], infos: Iterable[NodeInfo]) -> Iterator[str]:
+    """Those of some nodes on which these rules allow one more pod. infos: all nodes, read only if it has a rule."""
+    if not pods.related and not pods.pod.spec.required_pod_affinity:
+        return iter(nodes)
+    by_name = {each.spec.name: each for each in infos}
+    everywhere = [*by_name.values()]
+    return (n for n in nodes if not any(each(pods.pod, by_name[n], everywhere) for each in _POD_FILTERS))
 
 
 def by_scores(packing: Packing, pods: Pods, n: str) -> tuple[int, float]:

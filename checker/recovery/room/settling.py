@@ -200,8 +200,7 @@ class Room:
         for pods in (each for each in self.load.pods.values() if each in self.load.preempting):
             if not (gets_new_pods(pods, question) or pods in self.waiting):
                 continue
-            related = (self.load.pods[name] for name in pods.related if name in self.load.pods)
-            avoids_lower = any(each.pod.spec.priority < pods.pod.spec.priority for each in related)
+            avoids_lower = self.load.avoids_lower_priority(pods)
             may_lack_room = gets_new_pods(pods, question) and not self._has_room(pods, event, start, question.workload)
             if avoids_lower or (may_lack_room and any(self.way_back.broken_premises(pods, event, start))):
                 found.append(pods)

@@ -2,12 +2,13 @@
 
 from __future__ import annotations
 
-from collections.abc import Mapping, Sequence
+from collections.abc import Mapping
 
 from clusterproof import Table
 from clusterproof.models.kubernetes.state.names import NodeId, PodId
 from clusterproof.models.kubernetes.state.nodes import ConditionStatus, Machine, Node
 from clusterproof.models.kubernetes.state.pods import Container, Pod
+from clusterproof.wording import aligned
 
 
 def nodes_text(nodes: Mapping[NodeId, Node], machines: Mapping[NodeId, Machine]) -> str:
@@ -18,7 +19,7 @@ def nodes_text(nodes: Mapping[NodeId, Node], machines: Mapping[NodeId, Machine])
         status += ",SchedulingDisabled" if node.unschedulable else ""
         status += ",NoExecute" if node.unreachable_no_execute else ""
         rows.append((n, status, "down" if not machines[n].up else "up" if machines[n].link else "cut off"))
-    return _aligned(rows)
+    return "\n".join(aligned(rows))
 
 
 def pods_text(pods: Table[PodId, Pod], containers: Table[PodId, Container]) -> str:
@@ -31,9 +32,4 @@ def pods_text(pods: Table[PodId, Pod], containers: Table[PodId, Container]) -> s
         else:
             status = "Terminating" if pod.deleting else pod.phase.value
             rows.append((p, status, "yes" if pod.ready else "no", pod.node or "-", container))
-    return _aligned(rows)
-
-
-def _aligned(rows: Sequence[Sequence[str]]) -> str:
-    widths = [max(map(len, column)) for column in zip(*rows, strict=True)]
-    return "\n".join("  ".join(map(str.ljust, row, widths)).rstrip() for row in rows)
+    return "\n".join(aligned(rows))
