@@ -7,6 +7,7 @@ import re
 import shlex
 import subprocess
 import sys
+from itertools import product
 from pathlib import Path
 
 import pytest
@@ -30,6 +31,7 @@ from support.kubernetes.builder import (
     webhook,
     workload,
 )
+from support.kubernetes.event_pairs import PAIR_OF_EVENT, TOLERATES_ALL, edge
 
 from clusterproof.checker.cli import main
 from clusterproof.checker.results.stop_reason import seconds_bound
@@ -42,16 +44,9 @@ pytestmark = pytest.mark.slow
 
 ZONE = "topology.kubernetes.io/zone"
 EXPLORE = "explore --seed 1 --database none --examples 10 --bound seconds=600"
-TOLERATES_ALL = {"tolerations": [{"operator": "Exists"}]}
-
-
-def edge(surge: int):
-    strategy = {"rollingUpdate": {"maxSurge": surge, "maxUnavailable": 1 - surge}}
-    return workload("web", ports(80, hostPort=80), kind="DaemonSet", updateStrategy=strategy)
-
-
-PAIRS = {
-    "host port": ("rollout", [edge(1)], [edge(0)]),
+QUICK_PAIRS = {event: (event, each.flawed, each.mended) for event, each in PAIR_OF_EVENT.items() if not each.nodes}
+"""`test_events_quickly.py` runs `check` on these."""
+SLOW_PAIRS = {
     "disk": (
         "rollout",
         [workload(pod=mounts("data")), disk()],
@@ -63,8 +58,6 @@ PAIRS = {
         [app(kind="StatefulSet"), webhook()],
         [app(kind="StatefulSet"), webhook(failurePolicy="Ignore")],
     ),
-    "budget": ("upgrade", [workload(), budget(minAvailable=1)], [workload(), budget(maxUnavailable=1)]),
-    "toleration": ("worker-lost", [workload(pod=TOLERATES_ALL)], [workload()]),
     "anti-affinity": ("rollout --workers 1", [workload(pod=apart())], [workload()]),
     "spread": (
         "worker-lost --workers 2",
@@ -72,6 +65,7 @@ PAIRS = {
         [workload(replicas=2, pod=spread(nodeTaintsPolicy="Honor"))],
     ),
 }
+PAIRS = QUICK_PAIRS | SLOW_PAIRS
 SOUND = {
     "apart": [workload(replicas=3, pod=apart())],
     "spread over nodes": [workload(replicas=3, pod=spread())],
@@ -105,8 +99,7 @@ def cells(found):
     return {(each["workload"].partition("/")[2], each["event"]): each["verdict"] for each in found["cells"]}
 
 
-@pytest.mark.parametrize("command", ["check", EXPLORE])
-@pytest.mark.parametrize("flaw", PAIRS)
+@pytest.mark.parametrize(("flaw", "command"), [*product(SLOW_PAIRS, ["check"]), *product(PAIRS, [EXPLORE])])
 def test_the_flawed_version_fails_and_the_mended_one_passes(run, flaw, command):
     """Both commands tell each flaw from its fix."""
     event, *versions = PAIRS[flaw]
@@ -301,7 +294,7 @@ def test_hypothesis_shrinks_and_remembers_a_scenario(run):
 
 def test_a_simulated_run_is_an_ordinary_trace(run):
     """It replays and is drawn, and its pinned test fails until the manifests are mended."""
-    _, flawed, mended = PAIRS["budget"]
+    _, flawed, mended = PAIRS["upgrade"]
     run(f"{EXPLORE} --event upgrade --out found", *flawed)
     trace = str(next(Path("found").glob("*.json")))
 
