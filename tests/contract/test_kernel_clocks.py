@@ -101,6 +101,7 @@ def test_a_goal_may_need_a_step_between_two_timers() -> None:
     assert check_system(store(6, 1, gets_stale)).verdict is Verdict.PROVED
 
 
+@pytest.mark.slow
 def test_a_proof_says_if_its_allowance_has_ended(monkeypatch: pytest.MonkeyPatch) -> None:
     """The verdict stays, and a test warns; timing="ticks" gives no proof without the whole search."""
     monkeypatch.setattr(finer_clocks, "PROOF_STATES", 20)

@@ -78,6 +78,7 @@ def attempts(*, restarts: bool = False, reports: str = "", **pace: Any) -> Syste
     return System(Attempts(), components=[client], properties=[gives_up])
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("timing", ["timed", "ticks"])
 @pytest.mark.parametrize("has_deadline", [True, False])
 def test_a_client_reaches_its_timeout(check: Check, has_deadline: bool, timing: str) -> None:
@@ -106,6 +107,7 @@ def test_a_loop_that_stops_the_clock_is_refuted(check: Check, pace: Any) -> None
     assert (result.verdict, waits_in_loop(result)) == (Verdict.REFUTED, [])
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("timing", ["timed", "ticks"])
 @pytest.mark.parametrize("has_deadline", [True, False])
 def test_a_restarted_timeout_of_one_second_limits_the_proof(check: Check, has_deadline: bool, timing: str) -> None:

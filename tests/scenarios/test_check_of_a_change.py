@@ -173,6 +173,7 @@ def test_a_new_field_is_in_the_key() -> None:
     assert len({first, *others}) == 4
 
 
+@pytest.mark.slow
 def test_no_search_reads_what_the_key_leaves_out(checkout: Checkout) -> None:
     """Steps, properties and simulations read no texts, and no objects of other groups, beyond those in the key."""
     left_out = {"image", "command_line", "environment", "annotations", "data", "written", "others"}

@@ -369,6 +369,7 @@ def test_a_full_quota() -> None:
     assert fix["effects"][0]["before"]["action"].endswith("used: requests.cpu=1000m, limited: requests.cpu=1000m.")
 
 
+@pytest.mark.slow
 def test_a_second_pod_in_a_full_quota() -> None:
     """A quota for one pod is raised for two, and for a third one during rollouts."""
     fix = fixes_for(*HELPED["quota"])["second-pod"]
