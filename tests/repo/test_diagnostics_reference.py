@@ -32,7 +32,7 @@ HEAD = f"""\
 
 Each diagnostic of a [drill](drill.md) has a code, and `clusterproof drill --explain CODE` prints its entry.
 A Service or workload of that name comes first.
-The findings of `check` and `explore` have [the same codes](events.md#codes),
+The findings of `check` and `explore` have [the same codes](#codes-in-check-and-explore),
 and these commands take `--explain`, too.
 `tests/repo/test_diagnostics_reference.py` makes this page from the code, and drills every example.
 
@@ -42,6 +42,44 @@ Each example changes {BASE}. A dump has its Pods on the Nodes n1 and n2, and an 
 The code of an outage [accepts](verdicts.md#accepted-findings) the findings with that cause.
 A rule that depends on an assumption becomes a question.
 The codes of [what a drill assumes and does not check](drill-assumptions.md) have a page of their own.
+
+## Codes in check and explore
+
+Each finding about a cluster has the code that a drill gives its cause, such as `multi-attach`, with or without events.
+The report shows it in the row `code`. JSON has `codes`, SARIF `properties.codes`, and JUnit the line `Code:`.
+
+A finding has several codes if several things hold its pods up.
+The codes can differ where a drill names why all pods went down, and a check why they do not come back.
+Where no code fits, as for your own properties, the files say `unknown-cause`. Overlaps have no code.
+
+## Mistakes in check and explore
+
+Some manifests are broken without any event. Whenever `check`, `explore` or a test asks about [recovery](events.md),
+it first reports these mistakes:
+
+| effect | codes |
+|---|---|
+| fails | `wrong-selector`, `missing-backend`, `blocked-address`; `never-answers` for a port name that no pod has |
+| fails | `invalid-field`, `unknown-field` and `removed-api`, for a [refused object](inputs.md#validation) |
+| fails with `--from` | `refused-update`, `lost-name` |
+| fails with `--from` | a Service that [no longer answers](changes.md#a-service-that-no-longer-answers) |
+| `PROVED, but` | `missing-object` |
+| warns | `fixed-version`, `wide-selector`, `reset-replicas`, `idle-spread`, `heap-above-limit`, `doubtful-value` |
+| warns | `vital-webhook`, `registry-cycle`, `certificate-expired`, and the drill's [other mistakes](#mistakes) |
+| warns with `--from` | `lost-data`, `lost-host`, `reinstall`, `no-restart` |
+
+A mistake fails the run only if it is certain. It is a warning, which `--strict` counts, if an operator, a mutating
+webhook or an unread source [may supply](verdicts.md#the-reach-of-an-unknown-object) what is missing.
+These are warnings, too: a Service without pods that has no workload of its name, a route to a Service that may
+belong to another release, an Ingress that names the `targetPort`, and a changed Job that a script may delete first.
+
+- `--accept web:wrong-selector` accepts a mistake, by its object or by a workload that it concerns.
+- With `--from` or a baseline, only new mistakes count. `--workload` reports only those that concern the workload,
+  and `--part` reports them in the first part.
+- In JSON, each of the `mistakes` has `code`, `object`, `workloads`, `effect` (`fails`, `limits` or `warns`), `text`,
+  `fix`, `file`, `line`, `accepted` and `known`. Those that fail are also among the `findings`.
+- In pytest, a mistake fails `check` and `explore`, and is a test of its own in a check file.
+  A warning is a `SpecWarning`.
 """
 HEAD_OF_ASSUMPTIONS = f"""\
 # What a drill assumes and does not check
@@ -54,7 +92,7 @@ Each example changes {BASE}. A dump has its Pods on the Nodes n1 and n2, and an 
 MISTAKES = """\
 No author means these. In a drill, a mistake by itself fails the run only if it is new since `--from` or a baseline.
 An outage that it causes fails like any other: `blocked-address` and `blocked-dependency` cause `never-answers`.
-With events, `check` and `explore` [fail on some of them](events.md#mistakes) without a baseline, too."""
+With events, `check` and `explore` [fail on some of them](#mistakes-in-check-and-explore) without a baseline, too."""
 SECTIONS = {
     None: (
         "Outages and missing answers",
@@ -64,7 +102,7 @@ SECTIONS = {
     Severity.MISTAKE: ("Mistakes", MISTAKES),
     Severity.WARNING: (
         "Risks",
-        "These are warnings. `check` and `explore` report [some of them](events.md#mistakes), too.",
+        "These are warnings. `check` and `explore` report [some of them](#mistakes-in-check-and-explore), too.",
     ),
     Severity.QUESTION: ("Questions", "These depend on a fact that only you know, and fail nothing."),
 }

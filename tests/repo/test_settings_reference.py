@@ -19,32 +19,37 @@ HEAD = """\
 
 Write a setting as `--set workers=3`, under `scope` in a [check file](check-files.md), or in `settings` of a \
 [test](python-tests.md).
-`clusterproof list` prints the same table, and `tests/repo/test_settings_reference.py` makes this page from the code.
-
-- [`large_searches: simulate`](large-checks.md#searches-that-are-too-large), `undetermined: allow` and `events` are \
-not settings. Write them at the [top level of a check file](check-files.md#keys).
-- `explore` also takes a [range](exploring.md#clusters) for a number, such as `workers=1..3`.
-- KIND may be a short name of kubectl, such as `pdb`, and NAME may have its namespace: `deploy/shop/web.replicas`. \
-Setting one of a PodDisruptionBudget's two fields removes the other.
-- For a system in Python, `--set` takes `timing` and the arguments of the function that builds the system.
-
-Other pages list the defaults of [assumed nodes](inputs.md#assumed-clusters), of \
-[proxies](request-path.md#delays), and of providers that [replace](drill-rules.md#node-replacement) and \
-[repair](inputs.md#lost-nodes) nodes.
-
-| setting | meaning | values | default |
-|---|---|---|---|
+Most users need only those about [nodes and storage](#nodes-and-storage) and [workloads](#workloads). \
+`clusterproof list` prints them all.
 """
+TABLE = "| setting | meaning | values | default |\n|---|---|---|---|\n"
+NOTES = {
+    "Nodes and storage": "[Assumed clusters](inputs.md#assumed-clusters) lists what each command assumes. "
+    "`explore` also takes a [range](exploring.md#clusters) for a number, such as `workers=1..3`.",
+    "Workloads": "KIND may be a short name of kubectl, such as `pdb`, and NAME may have its namespace: "
+    "`deploy/shop/web.replicas`. Setting one of a PodDisruptionBudget's two fields removes the other.",
+    "The search of check and explore": "For a system in Python, `--set` takes `timing` and the arguments of the "
+    "function that builds the system.",
+    "Events in check and explore": "`events`, `large_searches` and `undetermined` are not settings. "
+    "Write them at the [top level of a check file](check-files.md#keys).",
+    "Proxies and load balancers": "Each proxy has [its own defaults](request-path.md#delays).",
+    "Node replacement in a drill": "Each provider has its own defaults for [replacing](drill-rules.md#node-replacement)"
+    " and [repairing](inputs.md#lost-nodes) nodes.",
+}
+"""The paragraph below the table of a topic."""
 
 
 def test_the_page_has_every_setting(checkout, request) -> None:
     """docs/settings.md has a row for each setting, under its topic."""
-    lines = []
+    parts = [HEAD]
     for topic, settings in SETTINGS.items():
-        lines.append(f"| **{topic}** | | | |\n")
-        lines += [f"| `{each.name}` | {each.meaning} | {each.values} | {each.default} |\n" for each in settings]
-    path, text = checkout.root / "docs" / "settings.md", HEAD + "".join(lines)
+        rows = (f"| `{each.name}` | {each.meaning} | {each.values} | {each.default} |\n" for each in settings)
+        parts += [f"## {topic}\n", TABLE + "".join(rows)]
+        if topic in NOTES:
+            parts.append(f"{NOTES[topic]}\n")
+    path, text = checkout.root / "docs" / "settings.md", "\n".join(parts)
 
+    assert NOTES.keys() <= SETTINGS.keys()
     if request.config.getoption("--rewrite-snapshots"):
         path.write_text(text)
     assert path.read_text() == text
