@@ -7,8 +7,8 @@ from collections.abc import Callable, Sequence
 from functools import partial
 from typing import Any, NoReturn
 
-from clusterproof.checker.cli import help_texts
-from clusterproof.checker.cli.drill_options import add_drill_options, drill_help
+from clusterproof.checker.cli import help_texts, search_help
+from clusterproof.checker.cli.drill_options import add_drill_options
 from clusterproof.checker.cli.input_options import add_consent_options, add_input_options, input_fields
 from clusterproof.checker.cli.ray_option import add_ray_option
 from clusterproof.checker.cli.shared_options import add_cores_option, add_finding_options, add_list
@@ -56,8 +56,6 @@ COMMANDS = {name: module for group in GROUPS.values() for name, module in group.
 class Parser(argparse.ArgumentParser):
     """Raises errors with one line instead of printing them."""
 
-    make_epilog: Callable[[], str] | None = None
-    """Makes a slow epilog on demand, so that only --help waits for it."""
     make_help: Callable[[], str] | None = None
     """Makes the whole text of --help, in place of argparse."""
 
@@ -68,7 +66,6 @@ class Parser(argparse.ArgumentParser):
         """The text of --help."""
         if self.make_help is not None:
             return self.make_help()
-        self.epilog = self.make_epilog() if self.make_epilog else self.epilog
         return super().format_help()
 
     def error(self, message: str) -> NoReturn:
@@ -119,7 +116,7 @@ def _overview(parser: Parser, commands: argparse._SubParsersAction[Parser]) -> s
 def _add_searches(commands: argparse._SubParsersAction[Parser]) -> None:
     """The commands that look for outages and counterexamples."""
     drill = commands.add_parser("drill", help="which Services go down, when, for how long, and what to change")
-    drill.make_epilog = drill_help
+    _split_help(drill, search_help.DRILL)
     add_drill_options(drill)
     _add_init(commands)
     needs = commands.add_parser(
@@ -128,9 +125,8 @@ def _add_searches(commands: argparse._SubParsersAction[Parser]) -> None:
     needs.add_argument("target", metavar="TARGET", nargs="?", default="", help="a check file or a folder of manifests")
     add_input_options(needs)
     needs.add_argument("--traces", metavar="FILE", default="", help="read the dependencies from a service graph")
-    check = commands.add_parser(
-        "check", help="prove or refute properties, for any order of events", epilog=help_texts.CHECK
-    )
+    check = commands.add_parser("check", help="prove or refute properties, for any order of events")
+    _split_help(check, search_help.CHECK)
     _add_target(check)
     _add_event(check)
     check.add_argument(
@@ -142,9 +138,8 @@ def _add_searches(commands: argparse._SubParsersAction[Parser]) -> None:
     _add_drain(check)
     _add_search_options(check)
     _add_result_options(check, has_from=True)
-    explore = commands.add_parser(
-        "explore", help="search for counterexamples at random, where a check takes too long", epilog=help_texts.EXPLORE
-    )
+    explore = commands.add_parser("explore", help="search for counterexamples at random, where a check takes too long")
+    _split_help(explore, search_help.EXPLORE)
     _add_target(explore, seconds=45)
     _add_event(explore)
     _add_drain(explore)
@@ -159,6 +154,13 @@ def _add_searches(commands: argparse._SubParsersAction[Parser]) -> None:
     )
     add_list(comment, "--check", "FILE", "a file that check --news was to write; may be repeated")
     add_list(comment, "--drill", "FILE", "the same for a drill")
+
+
+def _split_help(parser: Parser, texts: search_help.SearchHelp) -> None:
+    """Give a command with many options a short --help, and --help-all."""
+    parser.usage = "%(prog)s [TARGET] [options]"
+    parser.make_help = partial(search_help.short_help, parser, texts)
+    parser.add_argument("--help-all", action=search_help.HelpAll, nargs=0, const=texts, help="show all options")
 
 
 def _add_init(commands: argparse._SubParsersAction[Parser]) -> None:
@@ -276,14 +278,8 @@ def _add_scope(parser: argparse.ArgumentParser, seconds: int = 600) -> None:
     add_list(scope, "--bound", "NAME=N", f"stop at states=N, seconds=N (default: {seconds}), depth=N or memory=8GiB")
 
 
-def _add_event(parser: Parser) -> None:
-    parser.make_epilog = partial(help_texts.with_events, parser.epilog or "")
-    add_list(
-        parser,
-        "--event",
-        "NAME|all",
-        "ask whether everything recovers from this event; they are listed below",
-    )
+def _add_event(parser: argparse.ArgumentParser) -> None:
+    add_list(parser, "--event", "NAME|all", "ask whether everything recovers from this event; all leaves out zone-lost")
 
 
 def _add_drain(parser: argparse.ArgumentParser) -> None:
@@ -305,7 +301,7 @@ def _add_python(parser: argparse._ActionsContainer) -> None:
 
 
 def _alias(word: str, *, means: str) -> Callable[[str], str]:
-    """Accepts a released value that no longer has an effect of its own, but keeps it out of --help and completions."""
+    """Accepts a released value that means the same as another one, but keeps it out of --help and completions."""
     return lambda typed: means if typed == word else typed
 
 
@@ -338,9 +334,7 @@ def _add_search_options(parser: argparse.ArgumentParser) -> None:
         help="fingerprint size in bits; 96 makes a missed state practically impossible; default: 64",
     )
     add_cores_option(how)
-    how.add_argument(
-        "--workload", metavar="NAME", action="append", default=[], help="with events, check only what this row needs"
-    )
+    add_list(how, "--workload", "NAME", "with events, check only this workload and what it needs")
     how.add_argument(
         "--part", metavar="N/COUNT", help="check only this part, such as 2/4; other machines check the others"
     )
@@ -373,7 +367,7 @@ def _add_explore_options(parser: argparse.ArgumentParser) -> None:
         "--database",
         metavar="DIR",
         default=".hypothesis/examples",
-        help="the folder in which counterexamples are kept, or none",
+        help="the folder in which counterexamples are kept and tried first next time, or none",
     )
     how.add_argument(
         "--fail-on",
@@ -393,10 +387,10 @@ def _add_result_options(parser: argparse.ArgumentParser, *, has_from: bool) -> N
         default="auto",
         help="check the manifests again with the proposed fixes; default: auto, as far as that is quick",
     )
-    add_finding_options(what, has_from=has_from)
+    add_finding_options(what, "web:upgrade or web:multi-attach", has_from=has_from)
     add_list(what, "--explain", "CODE", "explain the code of a finding, such as multi-attach, and check nothing")
     what.add_argument("--out", metavar="DIR", help="save a trace and a picture of each counterexample in this folder")
-    what.add_argument("--strict", action="store_true", help="exit code 3 if there are warnings")
+    what.add_argument("--strict", action="store_true", help="exit code 3 for most warnings, and for some caveats")
 
 
 def request_of(options: argparse.Namespace) -> Request:

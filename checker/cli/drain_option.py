@@ -37,7 +37,7 @@ def refuse_conflicts(options: argparse.Namespace) -> None:
     for name in NOT_WITH_DRAIN if options.drain else ():
         if getattr(options, name):
             option = "--from" if name == "earlier" else f"--{dashed(name)}"
-            raise UsageError(f"{option} does not go with --drain, which plays only the drain; write --node instead")
+            raise UsageError(f"{option} does not go with --drain, which simulates only the drain; write --node instead")
 
 
 def save_dump(options: argparse.Namespace, request: Request) -> None:
@@ -50,7 +50,7 @@ def save_dump(options: argparse.Namespace, request: Request) -> None:
 def drain_report(options: argparse.Namespace, request: Request) -> Report:
     """Play the drain, and return the report."""
     facts = planned_drain(request).facts
-    stage("playing the drain")
+    stage("simulating the drain")
     drain = drain_of(facts.choice.node, facts, Player(facts.cluster))
     inventory = facts.manifests.status.inventory
     remarks = (*inventory.warnings, *map(says, other_version.notes(facts)))

@@ -9,35 +9,6 @@ from clusterproof.checker.cli.ray_option import add_ray_option
 from clusterproof.checker.cli.shared_options import add_cores_option, add_finding_options, add_list
 from clusterproof.checker.inputs.targets.check_file_keys import FAIL_ON
 
-DRILL_HELP = """\
-examples:
-  clusterproof drill                                       what clusterproof.yaml says; without it, an example
-  clusterproof drill -f .                                  a repository: charts, kustomizations, Flux, Argo CD
-  clusterproof drill -f k8s/ --nodes nodes.yaml            your manifests, and the output of kubectl get nodes -o yaml
-  clusterproof drill -f k8s/ --workers 6 --zones 3         without a file for the nodes
-  clusterproof drill --live --drain worker-3               may this node be drained now?
-  clusterproof drill -f . --from origin/main               what a change breaks
-  clusterproof drill -f k8s/ --accept "worker-lost<=60s"   for continuous integration
-
-events:
-{events}
-
-exit codes:
-  0  no outage, or none that --accept does not cover
-  1  an outage; with --fail-on breakage only one that needs no fault, or whose event you name
-  2  usage error, nothing to drill, or an object or an update that Kubernetes would refuse
-  3  no outage, but some answers or sources are missing; with --strict also if something was not drilled
-  with --drain: 0 for yes; 1 for a hang, an outage or a failed Job; 3 if it depends on what cannot be judged
-"""
-
-
-def drill_help() -> str:
-    """The end of --help, with the events."""
-    from clusterproof.checker.inputs.clusters.events.catalogue import EVENTS  # it loads the model
-
-    width = max(len(event.name) for event in EVENTS)
-    return DRILL_HELP.format(events="\n".join(f"  {event.name:{width}}  {event.says}" for event in EVENTS))
-
 
 def add_drill_options(parser: argparse.ArgumentParser) -> None:
     """Add the options of the command."""
@@ -96,7 +67,7 @@ def _add_results(results: argparse._ArgumentGroup) -> None:
         help="breakage: fail only for what needs no fault, and report other outages as weaknesses; "
         "waits: with --drain, exit code 3 if the drain waits for a new pod; default: outages",
     )
-    add_finding_options(results)
+    add_finding_options(results, 'web:multi-attach, "worker-lost<=60s" or "db:any<=2m"')
     results.add_argument("--out", metavar="DIR", help="save a trace of each outage, for replay, kubectl and serve")
     results.add_argument(
         "--write-fixes", metavar="DIR", default="", help="write the fixes as Helm values or kustomize components"

@@ -1,4 +1,4 @@
-"""The texts of `--help` below the options: examples and exit codes."""
+"""The texts of `--help` around the options: examples and exit codes."""
 
 from __future__ import annotations
 
@@ -18,27 +18,29 @@ clusterproof COMMAND --help shows the options of a command, and clusterproof --v
 
 EXIT_CODES = """\
 exit codes:
-  0  everything that was checked is PROVED, accepted, or allowed to pass by your check file
+  0  nothing is REFUTED or UNDETERMINED, except what is accepted, known, or allowed by a check file
   1  something is REFUTED, or the manifests have a MISTAKE
   2  wrong arguments or specification, or nothing was checked
-  3  something is UNDETERMINED, or --strict found warnings
+  3  something is UNDETERMINED, or --strict found a warning or a caveat
   4  an internal error, or your own code raised an exception or is impure
 """
 
-CHECK = f"""\
+CHECK_EXAMPLES = """\
 examples:
-  clusterproof check hello-server --event all      the built-in example
-  clusterproof check                               what the nearest clusterproof.yaml asks for
-  clusterproof check -f k8s/ --event all           do your manifests recover from each event?
-  clusterproof check -f k8s/                       do they stay up when a container crashes?
-  clusterproof check -f k8s/ --fault crash-node=1  one worker may fail, too
-  clusterproof check check.yaml                    a check file: manifests, faults, actions and more
-  clusterproof check bridge.py:system              a system that you wrote in Python
-  clusterproof check -f k8s/ --part 2/4            the second of four parts, each for another machine
+  clusterproof check hello-server --event all    try the built-in example
+  clusterproof check -f k8s/ --event all         do your manifests recover from each event?
+  clusterproof check --live --event worker-lost  can your cluster lose a node?
+  clusterproof check -f k8s/                     do your Services stay up when a container crashes?
+  clusterproof check                             check what the nearest clusterproof.yaml asks for
+  clusterproof check --from origin/main          the same, but fail only on what is new
+  clusterproof check bridge.py:system            check a system that you wrote in Python
+"""
 
---strict warns of fields that the model ignores, and of faults and actions that never happened.
-
-{EXIT_CODES}"""
+STRICT = """\
+--strict fails on warnings, such as a field that the model ignores or a fault that never happened,
+and on some caveats, such as a pod that fits only on a new node. It does not fail on `may wait`, or
+on the warning about an event that you did not ask about.
+"""
 
 NEEDS = """\
 examples:
@@ -50,22 +52,25 @@ examples:
 traces_service_graph_request_total as text or as the answer of a Prometheus query.
 """
 
-EXPLORE = """\
+EXPLORE_EXAMPLES = """\
 examples:
-  clusterproof explore hello-server                the built-in example, for 45 s
+  clusterproof explore hello-server                try the built-in example, for 45 s
   clusterproof explore -f k8s/ --event all         does everything recover from up to four events?
   clusterproof explore -f k8s/ --overlaps          which Services go down when two events overlap?
-  clusterproof explore -f k8s/ --set workers=1..3  your own manifests, on one to three workers
+  clusterproof explore -f k8s/ --set workers=1..3  try your manifests on one to three workers
   clusterproof explore -f k8s/ --set deployment/web.replicas=1..4 --set pdb/web.minAvailable=0..2
 
-Each run takes random steps with other faults, actions and parameters. A counterexample is
-shortened, kept in --database, and tried first next time. A random search proves nothing.
+Each run takes random steps, and a counterexample is shortened. A random search proves nothing.
+"""
 
+PROFILES = """\
 profiles:
   dev      new runs each time, for 45 s
   ci       the same runs each time, for 45 s
   nightly  longer runs, for 15 minutes
+"""
 
+EXPLORE_EXIT_CODES = """\
 exit codes:
   0  no counterexample was found
   1  something is REFUTED, the manifests have a MISTAKE, or --overlaps has a finding
@@ -73,6 +78,25 @@ exit codes:
   3  no counterexample, with --fail-on undetermined; --strict found warnings; or --overlaps
      has not tried every pair
   4  an internal error, or your own code raised an exception or is impure
+"""
+
+DRILL_EXAMPLES = """\
+examples:
+  clusterproof drill                              drill what clusterproof.yaml says, or an example
+  clusterproof drill -f .                         a repository: charts, kustomize, Flux or Argo CD
+  clusterproof drill -f k8s/ --nodes nodes.yaml   your manifests, on your nodes
+  clusterproof drill --live --drain worker-3      can this node be drained now?
+  clusterproof drill -f . --from origin/main      what does a change break?
+  clusterproof drill --accept "worker-lost<=60s"  let short outages pass, as in CI
+"""
+
+DRILL_EXIT_CODES = """\
+exit codes:
+  0  no outage, or none that --accept does not cover
+  1  an outage; with --fail-on breakage only one that needs no fault, or whose event you name
+  2  usage error, nothing to drill, or an object or an update that Kubernetes would refuse
+  3  no outage, but answers or sources are missing; with --strict also if something was not drilled
+  with --drain: 0 for yes; 1 for a hang, an outage or a failed Job; 3 if that cannot be judged
 """
 
 EXPLORER = """\
@@ -144,10 +168,3 @@ exit codes:
   3  UNDETERMINED: a bound stopped the search
   4  an internal error, or your specification raised an exception or is impure
 """
-
-
-def with_events(epilog: str) -> str:
-    """The end of --help, after the events of `check` and `explore`."""
-    from clusterproof.checker.inputs.clusters.events.catalogue import CHECKED_EVENTS  # it loads the model
-
-    return f"events:\n  {', '.join(CHECKED_EVENTS)}\n\n{epilog}"

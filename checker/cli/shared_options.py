@@ -32,9 +32,11 @@ def cores_of(options: argparse.Namespace) -> int:
     return cores() if options.cores is None else number_of("cores", "--cores", options.cores, 2)
 
 
-def add_finding_options(parser: argparse._ActionsContainer, *, has_from: bool = True) -> None:
-    """Add --accept, --baseline, and an option for each kind of report file. has_from: whether --from exists."""
-    examples = '"worker-lost<=60s", "db:any<=2m", "web:multi-attach", "web:replicas-converge" or "web:upgrade"'
+def add_finding_options(parser: argparse._ActionsContainer, examples: str, *, has_from: bool = True) -> None:
+    """Add --accept, --baseline, and an option for each kind of report file.
+
+    examples: values of --accept that this command takes. has_from: whether --from exists.
+    """
     add_list(parser, "--accept", "FINDING", f"accept this finding, such as {examples}")
     since = "fail only on what is new since --json wrote this file; may be repeated for the parts of a check"
     add_list(parser, "--baseline", "FILE", since)

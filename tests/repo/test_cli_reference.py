@@ -7,12 +7,14 @@ import re
 
 import pytest
 
+from clusterproof.checker.cli import main
 from clusterproof.checker.cli.arguments import COMMANDS, command_parser
 
 HEAD = """\
 # Commands
 
-`clusterproof COMMAND --help` prints the same, and [verdicts](verdicts.md) has the exit codes.
+`clusterproof COMMAND --help` prints the same. For `check`, `explore` and `drill` it has only the common options,
+and `--help-all` has the rest. [Verdicts](verdicts.md) has the exit codes.
 `tests/repo/test_cli_reference.py` makes the tables from the parser.
 """
 LAST_HEADING = "## Editors and shells\n"
@@ -32,7 +34,7 @@ def spelling(action: argparse.Action) -> str:
 
 
 def rows_of(parser: argparse.ArgumentParser) -> list[str]:
-    shown = [each for each in parser._actions if each.help != argparse.SUPPRESS and each.dest != "help"]
+    shown = [each for each in parser._actions if each.help != argparse.SUPPRESS and "help" not in each.dest]
     return [f"| {spelling(each)} | {cell((each.help or '') % vars(each))} |" for each in shown]
 
 
@@ -80,10 +82,28 @@ def test_the_reference_has_every_option(checkout, request) -> None:
 
 
 @pytest.mark.parametrize(("option", "word", "means"), [("orders", "merged", "auto"), ("fingerprint_bits", "128", "96")])
-def test_values_without_an_effect_are_accepted_but_hidden(option: str, word: str, means: str) -> None:
-    """A released value that only repeats another one still works, and --help does not offer it."""
+def test_aliases_are_accepted_but_hidden(option: str, word: str, means: str, capsys) -> None:
+    """A released value that only repeats another one still works, and --help-all does not offer it."""
     parser = command_parser()
-    [commands] = parser._subparsers._group_actions
+    main(["check", "--help-all"])
 
     assert getattr(parser.parse_args(["check", f"--{option.replace('_', '-')}", word]), option) == means
-    assert word not in commands.choices["check"].format_help()
+    assert word not in capsys.readouterr().out
+
+
+@pytest.mark.parametrize("name", ["check", "explore", "drill"])
+def test_the_help_is_short_and_help_all_is_complete(name: str, capsys, monkeypatch) -> None:
+    """--help has one line of usage and fits 60 lines of 100 columns in any terminal, and --help-all has each option."""
+    monkeypatch.setenv("COLUMNS", "60")
+    [commands] = command_parser()._subparsers._group_actions
+    actions = [each for each in commands.choices[name]._actions if each.help != argparse.SUPPRESS]
+
+    assert main([name, "--help"]) == 0
+    short = capsys.readouterr().out.splitlines()
+    assert main([name, "--help-all"]) == 0
+    whole = set(re.findall(r"-[\w-]+", capsys.readouterr().out))
+
+    assert short[:3] == [f"usage: clusterproof {name} [TARGET] [options]", "", "examples:"]
+    assert len(short) <= 60
+    assert max(map(len, short)) <= 100
+    assert {option for each in actions for option in each.option_strings} <= whole

@@ -174,7 +174,7 @@ LAYERS = {
     "checker/cli": """
         drain_option explain_option from_option help_texts overlaps_option ray_option reports shared_options
         input_options
-        drill_options local_server
+        drill_options local_server search_help
         arguments
         command_line earlier_version
         commands
@@ -444,7 +444,7 @@ sys.exit(" ".join({unneeded!r} & set(sys.modules)))
 
 
 def test_installed_package_is_this_checkout(checkout: Checkout) -> None:
-    """The tests import the files of this checkout; an editable install always does."""
+    """The tests import the files of this checkout; an editable install does until a file is added or removed."""
     packages = {name.replace(".", "/"): name for name, path in checkout.modules().items() if path.name == "__init__.py"}
     held = {place: path for place, path in checkout.packaged_files().items() if place.rpartition("/")[0] in packages}
     installed = {
@@ -454,9 +454,9 @@ def test_installed_package_is_this_checkout(checkout: Checkout) -> None:
         if path.is_file()
     }
 
-    assert sorted(installed) == sorted(held), "run `pip install --editable .`"
+    assert sorted(installed) == sorted(held), "a file is new or gone; install again, as CONTRIBUTING says"
     differing = [place for place in held if installed[place].read_bytes() != held[place].read_bytes()]
-    assert differing == [], "edited since the install; run `pip install --editable .`"
+    assert differing == [], "edited since the install; install as CONTRIBUTING says"
 
 
 @pytest.mark.slow

@@ -9,7 +9,7 @@ import attrs
 import pytest
 from support.kubernetes.builder import app, as_text, autoscaler, requests
 
-from clusterproof.checker.cli.drill_options import drill_help
+from clusterproof.checker.cli import main
 from clusterproof.checker.drill.model.outcome import Placement, Source
 from clusterproof.checker.drill.outcomes.player import Player
 from clusterproof.checker.drill.planning import planned_drill
@@ -26,12 +26,14 @@ from clusterproof.models.kubernetes.components import faults
 MANUAL = Path(__file__).parents[3] / "docs" / "events.md"
 
 
-def test_the_manual_and_the_help_list_every_event() -> None:
-    """The table of events has a row for each event and no other, and --help a line."""
+def test_the_manual_and_the_help_list_every_event(capsys: pytest.CaptureFixture[str]) -> None:
+    """The table of events has a row for each event and no other, and --help-all a line."""
     section = MANUAL.read_text().partition("\n## What happens\n")[2].partition("\n#")[0]
+    main(["drill", "--help-all"])
+    printed = capsys.readouterr().out
 
     assert set(re.findall(r"^\| `([\w-]+)` \|", section, re.MULTILINE)) == BY_NAME.keys()
-    assert all(f"\n  {event.name} " in drill_help() for event in EVENTS)
+    assert all(f"\n  {event.name} " in printed for event in EVENTS)
 
 
 def planned(event: str, *objects: str | dict[str, object]) -> DrillPlan:
