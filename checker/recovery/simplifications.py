@@ -2,7 +2,7 @@
 
 Each record carries a limit. That limit stands on every cell that the record concerns, unless the record is answered.
 So whoever adds a simplification and forgets its answer causes a "PROVED, but", and never a false proof.
-docs/events.md has the table of the simplifications.
+docs/adr/recovery.md has the table of the simplifications.
 """
 
 from __future__ import annotations
