@@ -76,7 +76,7 @@ def found(request: pytest.FixtureRequest, tmp_path_factory: pytest.TempPathFacto
     """Return the lines with errors, found by each checker."""
     pytest.importorskip(request.param.__name__)
     folder = tmp_path_factory.mktemp("types")
-    copy_package(folder)  # neither program can follow an editable install
+    copy_package(folder)  # neither program can follow an editable install that is not strict
     lines: Found = request.param(folder)
     return lines
 
