@@ -132,7 +132,7 @@ class Difference:
     example: str
     """A code in docs/diagnostics.md, or a name in excused_clusters.py."""
     applies: Callable[[Results], bool] = lambda _: False
-    """Whether the commands may disagree like this on an example of docs/diagnostics.md."""
+    """Whether the commands may disagree like this on an example that `--explain` prints."""
     excuses: Callable[[Failure], bool] = lambda _: False
     """Whether `check` may exit with 0 in spite of this failure."""
 

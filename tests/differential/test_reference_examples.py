@@ -1,4 +1,4 @@
-"""The drill and `check --event all` agree on the examples of docs/diagnostics.md, except as INTENDED says.
+"""The drill and `check --event all` agree on the examples of the diagnostics, except as INTENDED says.
 
 No nodes are given, so that different assumptions show, too. Each event that both commands have is compared.
 """

@@ -10,6 +10,7 @@ import shutil
 import socket
 from contextlib import chdir
 from pathlib import Path
+from textwrap import fill
 
 import pytest
 import yaml
@@ -18,7 +19,7 @@ from support.kubernetes.builder import app
 from support.kubernetes.drills import drill
 
 from clusterproof.checker.cli import main
-from clusterproof.checker.drill.reference.entries import BASE, MESSAGES, entries, is_dump
+from clusterproof.checker.drill.reference.entries import MESSAGES, entries, is_dump
 from clusterproof.checker.drill.rules.table import RULES
 from clusterproof.checker.mistakes.notes import Severity
 from clusterproof.checker.results.codes import CODES
@@ -27,16 +28,15 @@ from clusterproof.models.kubernetes.manifests.patches import merged
 ENTRIES = entries()
 REPOSITORY = "https://charts.example.com"
 """An example downloads from here. The test puts a closed port of its own in this place."""
-HEAD = f"""\
+HEAD = """\
 # Diagnostics
 
-Each diagnostic of a [drill](drill.md) has a code, and `clusterproof drill --explain CODE` prints its entry.
-A Service or workload of that name comes first.
+Each diagnostic of a [drill](drill.md) has a code. Its entry here ends with a typical message.
+`clusterproof drill --explain CODE` prints the entry with the manifests that cause this message,
+unless a Service or workload has that name.
 The findings of `check` and `explore` have [the same codes](#codes-in-check-and-explore),
 and these commands take `--explain`, too.
 `tests/repo/test_diagnostics_reference.py` makes this page from the code, and drills every example.
-
-Each example changes {BASE}. A dump has its Pods on the Nodes n1 and n2, and an empty n3.
 
 `--accept "web: tiny-limit"` or `--accept tiny-limit` silences a rule, which is any code from [Errors](#errors) on.
 The code of an outage [accepts](verdicts.md#accepted-findings) the findings with that cause.
@@ -81,13 +81,12 @@ belong to another release, an Ingress that names the `targetPort`, and a changed
 - In pytest, a mistake fails `check` and `explore`, and is a test of its own in a check file.
   A warning is a `SpecWarning`.
 """
-HEAD_OF_ASSUMPTIONS = f"""\
+HEAD_OF_ASSUMPTIONS = """\
 # What a drill assumes and does not check
 
-Like other [diagnostics](diagnostics.md), each of these notes of a [drill](drill.md) has a code for `--explain`.
+Like other [diagnostics](diagnostics.md), each of these notes of a [drill](drill.md) has a code,
+and `--explain CODE` prints an example.
 `tests/repo/test_diagnostics_reference.py` makes this page from the code, and drills every example.
-
-Each example changes {BASE}. A dump has its Pods on the Nodes n1 and n2, and an empty n3.
 """
 MISTAKES = """\
 No author means these. In a drill, a mistake by itself fails the run only if it is new since `--from` or a baseline.
@@ -192,8 +191,8 @@ def test_page(name, checkout, request):
     for severity, (heading, introduction) in sections.items():
         parts.append(f"## {heading}\n\n{introduction}\n")
         for entry in (each for each in current if each.severity is severity):
-            example = "\n".join(entry.example_lines())
-            parts.append(f"### {entry.code}\n\n**{entry.summary}.** {entry.explanation}\n\n```text\n{example}\n```\n")
+            message = fill(entry.message, 96, break_on_hyphens=False)
+            parts.append(f"### {entry.code}\n\n**{entry.summary}.** {entry.explanation}\n\n```text\n{message}\n```\n")
     page = checkout.root / "docs" / name
     if request.config.getoption("--rewrite-snapshots"):
         page.write_text("\n".join(parts), encoding="utf-8")
