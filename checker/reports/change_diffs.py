@@ -37,8 +37,10 @@ def snippet_of(diff: Diff) -> Snippet:
 
 
 def diff_lines(diffs: Sequence[Diff]) -> Iterator[str]:
-    """Each diff below its place."""
+    """Each diff below its heading and its place."""
     for diff in diffs:
+        if diff.heading:
+            yield diff.heading
         if diff.is_of_values:
             yield f"--> {diff.place} (values of the chart)"
         else:

@@ -116,6 +116,7 @@ def block_lines(diagnostic: Diagnostic, terminal: Terminal, limit: int | None = 
     if diagnostic.place and not diagnostic.diffs:
         lines.append(_arrow(diagnostic.place, terminal))
     for diff in diagnostic.diffs:
+        lines += (" " * (GUTTER - 1) + line for line in wrapped(diff.heading, terminal.width - GUTTER))
         lines.append(_arrow(_place_of(diff), terminal))
         for line, text in zip(diff.lines, diff.text_lines(GUTTER), strict=True):
             lines.append(terminal.paint(printable(text), line.mark.value))

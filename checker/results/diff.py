@@ -34,6 +34,8 @@ class Diff:
     lines: tuple[DiffLine, ...]
     is_of_values: bool = False
     """Whether the lines are values of a chart, and not fields of an object."""
+    heading: str = ""
+    """A sentence that says when to make the edit, if it is one of several steps."""
 
     def text_lines(self, width: int = 0) -> list[str]:
         """Each line with its number and mark. width: the least room for the numbers."""

@@ -19,15 +19,40 @@ from clusterproof.checker.results.diff import Diff, DiffLine, Mark
 from clusterproof.models.kubernetes.api.written import WrittenObject
 from clusterproof.models.kubernetes.api.yaml_nodes import ListNode, MapNode, Node, ScalarNode, node_at
 from clusterproof.models.kubernetes.explain.catalogue.fix import Fix, Yaml
+from clusterproof.models.kubernetes.explain.catalogue.refusals import node_of, patched
 from clusterproof.models.kubernetes.manifests.patches import merged
 from clusterproof.models.kubernetes.manifests.resources import value_of
 from clusterproof.models.kubernetes.manifests.secret_values import SecretValues
 from clusterproof.models.kubernetes.manifests.yaml_writing import INDENT, MAX_FLOW_WIDTH, flow_text, short_lines
 
+FIRST_STEP = "Step 1: Make this change, and apply it to the cluster."
+SECOND_STEP = "Step 2: After step 1 is applied, make this change and apply it."
+
 
 def diffs_of(fix: Fix, written: Sequence[WrittenObject], secret_values: Collection[str]) -> tuple[Diff, ...]:
-    """The edits that make a fix: one of a chart's values if they suffice, and else one for each object."""
+    """The edits that make a fix: one of a chart's values if they suffice, and else one for each object or step."""
     writer = _Writer(SecretValues(set(secret_values)).masked)
+    if fix.first_patch and (old := object_of(fix.first_patch, written)):
+        return _two_steps(fix, fix.first_patch, old, writer)
+    return _edits(fix, written, writer)
+
+
+def _two_steps(fix: Fix, first_patch: Yaml, old: WrittenObject, writer: _Writer) -> tuple[Diff, Diff]:
+    """The edit of the first step, and the edit of its result."""
+    first_fix, between = attrs.evolve(fix, patches=(first_patch,)), patched(old, first_patch)
+    (first,) = _edits(first_fix, [old], writer)
+    before, after = values_to_set(first_fix, [old]), values_to_set(fix, [between])
+    is_of_values = bool(before and after)
+    if is_of_values:
+        lines = tuple(writer.fields(node_of(before), merged(before, after)))
+    else:
+        lines = _diff(fix.patches[0], between, writer).lines
+    lines = tuple(attrs.evolve(line, number=None) for line in lines)
+    second = Diff(place=first.place, lines=lines, is_of_values=is_of_values, heading=SECOND_STEP)
+    return attrs.evolve(first, heading=FIRST_STEP), second
+
+
+def _edits(fix: Fix, written: Sequence[WrittenObject], writer: _Writer) -> tuple[Diff, ...]:
     if values := values_to_set(fix, written):
         first = object_of(fix.patches[0], written)
         assert first is not None

@@ -10,7 +10,7 @@ from attrs import Factory
 
 from clusterproof.data_classes import frozen
 from clusterproof.models.kubernetes import api
-from clusterproof.models.kubernetes.explain.catalogue.refusals import steps_for
+from clusterproof.models.kubernetes.explain.catalogue.refusals import first_patch_for, steps_for
 from clusterproof.models.kubernetes.explain.catalogue.target import Target
 from clusterproof.models.kubernetes.setup.workloads import Workload, kind_of
 
@@ -50,6 +50,8 @@ class Fix:
     """The part of the patches that a report shows. It is the same for similar workloads."""
     steps: str = Factory(_steps_of, takes_self=True)
     """How to apply it, if the API server may refuse it as one update."""
+    first_patch: Yaml | None = None
+    """What the steps apply before the only patch, if they need two updates."""
     what_to_do: str = ""
     """The action in imperative sentences, which end with the steps."""
     condition: str = ""
@@ -105,8 +107,9 @@ def head_of_service(service: api.Service) -> dict[str, Any]:
 
 def spec_fix(target: Target, spec: Yaml) -> Fix:
     """A fix of the workload's own spec, whose steps depend on what is written there now. spec: the fields to change."""
-    steps = steps_for({**head_of_workload(target.workload), "spec": spec}, target.document)
-    return attrs.evolve(_workload_fix(target.workload, spec), steps=steps)
+    patch = {**head_of_workload(target.workload), "spec": spec}
+    steps, first_patch = steps_for(patch, target.document), first_patch_for(patch, target.document)
+    return attrs.evolve(_workload_fix(target.workload, spec), steps=steps, first_patch=first_patch)
 
 
 def _workload_fix(workload: Workload, spec: Yaml) -> Fix:

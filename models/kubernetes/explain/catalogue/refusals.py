@@ -19,6 +19,11 @@ TO_RECREATE = (
     "set maxSurge to 0 and maxUnavailable to 1, apply that, and then use the strategy Recreate without rollingUpdate"
 )
 TO_ON_DELETE = "set rollingUpdate.partition to 0, apply that, and then use the strategy OnDelete without rollingUpdate"
+_FIRST_SPECS = {
+    "Deployment": {"strategy": {"rollingUpdate": {"maxSurge": 0, "maxUnavailable": 1}}},
+    "StatefulSet": {"updateStrategy": {"rollingUpdate": {"partition": 0}}},
+}
+"""The first of those steps, as the spec of a patch."""
 
 
 def anew(kind: str) -> str:
@@ -40,11 +45,22 @@ def steps_for(patch: Mapping[str, Any], existing: WrittenObject | None = None) -
     if patch["kind"] == "Pod" and "spec" in patch:  # no fix changes only one of the few fields that may change
         return anew("Pod")
     old = existing or _without_fields(patch)
-    new = attrs.evolve(old, node=_node_of(merged(value_of(old.node), patch)), is_stored=False)
+    new = patched(old, patch)
     if keeps_rolling_update(old, new):
         return TO_RECREATE if new.kind == "Deployment" else TO_ON_DELETE
     is_refused = any(refused_updates(Manifests(written=(old,)), Manifests(written=(new,)), DEFAULT_VERSION))
     return anew(new.kind) if is_refused else ""
+
+
+def first_patch_for(patch: Mapping[str, Any], existing: WrittenObject | None) -> Mapping[str, Any] | None:
+    """The patch that has to be applied before this one; None if its steps have none."""
+    old = existing or _without_fields(patch)
+    return {**patch, "spec": _FIRST_SPECS[old.kind]} if keeps_rolling_update(old, patched(old, patch)) else None
+
+
+def patched(old: WrittenObject, patch: Mapping[str, Any]) -> WrittenObject:
+    """An object as the user writes it with a patch. The numbers of its lines are lost."""
+    return attrs.evolve(old, node=node_of(merged(value_of(old.node), patch)), is_stored=False)
 
 
 def _without_fields(patch: Mapping[str, Any]) -> WrittenObject:
@@ -52,12 +68,13 @@ def _without_fields(patch: Mapping[str, Any]) -> WrittenObject:
         api_version=patch["apiVersion"],
         kind=patch["kind"],
         metadata=ObjectMeta(name=patch["metadata"]["name"]),
-        node=_node_of({}),
+        node=node_of({}),
         source=Source("", 1),
     )
 
 
-def _node_of(value: Mapping[str, Any]) -> MapNode:
+def node_of(value: Mapping[str, Any]) -> MapNode:
+    """A mapping as YAML that stands in no file."""
     node = Resource.of_value(value, Source("", 1)).node
     assert isinstance(node, MapNode)
     return node

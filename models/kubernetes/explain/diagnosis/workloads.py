@@ -53,11 +53,13 @@ def advice(*fixes: Fix | None, of: str = "", adds_nodes: bool = False) -> Sugges
     found, shown, fields = [each for each in fixes if each is not None], dict[str, list[str]](), list[str]()
     for fix in (each for each in found if each.documents):
         patch = fix.documents[0]
-        path, value = _only_field(patch)
+        path, _ = _only_field(patch)
         is_own = patch["kind"] in ([Ref.named(of).kind] if of else _WORKLOADS)
         other = "" if is_own else f" for {patch['kind']}/{patch['metadata']['name']}"
         if fix.shown and path:
-            shown.setdefault(other, []).append(yaml_line({path: value})[1:-1])
+            in_order = (_only_field(each) for each in (fix.first_patch, patch) if each)
+            texts = (yaml_line({field: value})[1:-1] for field, value in in_order)
+            shown.setdefault(other, []).append(" in the first step, and then ".join(texts))
         fields += [path] if is_own else []
     summary = " ".join(filter(None, (*(each.what_to_do for each in found), caution_for(found))))
     text = " ".join((summary, *(f"The patch{other} is {', and '.join(parts)}." for other, parts in shown.items())))
