@@ -11,8 +11,10 @@ from clusterproof.checker.reports.diagnostic import (
     Diagnostic,
     block_lines,
     brief_lines,
+    events_text,
     lines_of_others,
     markdown_block,
+    named_events,
 )
 from clusterproof.checker.reports.terminal import Terminal
 from clusterproof.data_classes import frozen
@@ -106,6 +108,8 @@ class Summary:
             brief.append(f"and {len(rest)} more; -v shows all")
         if brief:
             lines += ["", *brief]
+        if events := events_text(named_events(self.diagnostics[:blocks], self.diagnostics[blocks:count])):
+            lines += ["", *terminal.row("", events, 0)]
         return [*lines, ""] if lines else []
 
     def markdown(self) -> str:
@@ -121,7 +125,8 @@ class Summary:
             f"- **{each.label}** {_inline(each.text)}" + (f"<br/>{_inline(each.advice)}" if each.advice else "")
             for each in _first_items([*brief, *self.items], MAX_ITEMS - len(blocks), "more")
         ]
-        return "\n\n".join(filter(None, (top, *blocks, "\n".join(items), _inline(self.footer)))) + "\n"
+        events = _inline(events_text(named_events(self.diagnostics[:MAX_BLOCKS])))
+        return "\n\n".join(filter(None, (top, *blocks, "\n".join(items), events, _inline(self.footer)))) + "\n"
 
 
 def _first_items(items: Sequence[Item], count: int, more: str) -> list[Item]:

@@ -68,14 +68,16 @@ def _diagnostic(item: Reader) -> Diagnostic:
         title=item.text("title"),
         place=item.text("place"),
         diffs=tuple(map(_diff, item.inners("diffs"))),
-        effects=tuple(
-            Impact(e.text("event"), e.text("without_fix"), e.text("with_fix")) for e in item.inners("effects")
-        ),
+        effects=tuple(map(_impact, item.inners("effects"))),
         details=tuple((str(label), str(text)) for label, text in item.get("details")),
         listings=tuple((str(heading), tuple(map(str, lines))) for heading, lines in item.get("listings")),
         also=tuple(OtherSubject(each.text("name"), each.text("title")) for each in item.inners("also")),
         keys=tuple(FlawKey(each.texts("codes"), each.texts("objects")) for each in item.inners("keys")),
     )
+
+
+def _impact(item: Reader) -> Impact:
+    return Impact(item.text("event"), item.text("without_fix"), item.text("with_fix"), item.text("name"))
 
 
 def _diff(item: Reader) -> Diff:

@@ -150,7 +150,7 @@ class Describer:
         if harm.cause.code == "leader-failover":
             without_fix = f"assumed to take {duration(harm.outcome.seconds)}"
         label = "assumed zone lost" if is_invented(harm, result) else event.label
-        return Impact(label, without_fix, with_fix)
+        return Impact(label, without_fix, with_fix, event.name)
 
     def _reasons(self, finding: Finding, *, is_full: bool) -> Iterator[Detail]:
         """What the simulated cluster says, and the assumptions that the outage rests on."""

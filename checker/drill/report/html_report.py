@@ -121,6 +121,7 @@ def _table(result: DrillResult, drawn: ServiceMap, stories: Stories) -> Table:
         legend=(
             " ".join(drawn.notes),
             *harmless_events(working, result.events, names),
+            diagnostic.events_text((each.label, each.name) for each in drawn.events),
             *dependency_lines(result, names),
         ),
     )
@@ -132,6 +133,7 @@ def _card(entry: Entry, describer: Describer, stories: Stories) -> Card:
     facts = [
         ("Where", (first.place,)),
         ("Effects", tuple(map(str, first.effects))),
+        ("Events", (diagnostic.with_options(diagnostic.named_events([first])),)),
         *((label.capitalize(), (text,)) for label, text in first.details),
         ("Other workloads", (*(f"{e.title} ({e.place})" for e in others), *(each.title for each in first.also))),
     ]

@@ -13,6 +13,7 @@ from clusterproof.checker.overlaps.proofs import workers_of_proof
 from clusterproof.checker.overlaps.result import Finding, Harm, Obstacle, TriedFix
 from clusterproof.checker.overlaps.run import OverlapPlan, OverlapResult
 from clusterproof.checker.overlaps.sweep import Window, is_replicated
+from clusterproof.checker.reports.diagnostic import with_options
 from clusterproof.checker.results.diff import Diff
 from clusterproof.checker.results.verdict import Verdict
 from clusterproof.groups import grouped
@@ -198,7 +199,7 @@ def scope_rows(result: OverlapResult) -> Iterator[Row]:
         "scope",
         [f"{workers}, Kubernetes {cluster.topology.kubernetes_version}, {start}; each application with its needs"],
     )
-    yield "events", [", ".join(SHOWN_AS[each] for each in result.plan.events)]
+    yield "events", [with_options((SHOWN_AS[each], each) for each in result.plan.events)]
     runs = counted(sum(each.runs for each in result.applications), "run")
     random_runs = counted(sum(each.random_runs for each in result.applications), "random run")
     yield "searched", [f"{runs}, and {random_runs} for races (--seed {result.effort.seed})"]
