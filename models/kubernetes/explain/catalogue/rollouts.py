@@ -90,8 +90,8 @@ def _rolling(target: Target, *, surge: int, unavailable: int) -> Fix | None:
     if (workload.strategy, workload.max_surge, workload.max_unavailable) == ("RollingUpdate", surge, unavailable):
         return None
     field = "updateStrategy" if isinstance(workload, api.DaemonSet) else "strategy"
-    rolling = {"maxSurge": surge, "maxUnavailable": unavailable}
-    return spec_fix(target, {field: {"type": "RollingUpdate", "rollingUpdate": rolling}})
+    new_type = {} if workload.strategy == "RollingUpdate" else {"type": "RollingUpdate"}
+    return spec_fix(target, {field: {**new_type, "rollingUpdate": {"maxSurge": surge, "maxUnavailable": unavailable}}})
 
 
 def keep_in_releases(target: Target) -> Fix | None:
