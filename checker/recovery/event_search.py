@@ -37,11 +37,11 @@ from clusterproof.checker.recovery.questions import Question
 from clusterproof.checker.recovery.room.records import no_room
 from clusterproof.checker.recovery.room.whole_cluster import WholeSearch
 from clusterproof.checker.recovery.simplifications import SEARCHED_SIZES, Simplification, limited_cells
-from clusterproof.checker.recovery.spared_nodes import NO_OTHER_NODE, loses_the_only_node
+from clusterproof.checker.recovery.spared_nodes import loses_the_only_node
 from clusterproof.checker.recovery.unsearched import UNFINISHED
 from clusterproof.checker.render.focus import is_event
 from clusterproof.checker.reports.progress import ProgressLine
-from clusterproof.checker.results.cell import EventCell
+from clusterproof.checker.results.cell import NO_OTHER_NODE, EventCell
 from clusterproof.checker.results.reasons import joined_reasons
 from clusterproof.checker.results.result import CheckResult, Exploration, PropertyKey, PropertyResult, limited
 from clusterproof.checker.results.stop_reason import FIRST_REFUTATION, INTERRUPTED, StoppedBy, StopReason, stopped_by

@@ -11,7 +11,7 @@ from clusterproof.checker.recovery.alone import moves_for, one_placement, simula
 from clusterproof.checker.recovery.excused import budgets_of_losses, excused_cells, standing_excuses, waiting_cells
 from clusterproof.checker.recovery.plan import EventPlan, WorkloadGroup
 from clusterproof.checker.recovery.questions import LOSS, REBOOT, UNASKED_KINDS, Question, asks_for_convergence
-from clusterproof.checker.results.cell import MAY_WAIT, EventCell, joined_cell
+from clusterproof.checker.results.cell import MAY_WAIT, UNDECIDED_EXCUSE, EventCell, joined_cell
 from clusterproof.checker.results.result import CheckResult, PropertyResult
 from clusterproof.checker.results.verdict import Verdict
 from clusterproof.checker.search.cluster_simulator.scenarios import Scenario
@@ -23,8 +23,6 @@ from clusterproof.models.kubernetes.check_scope import FAULTS
 from clusterproof.properties.excuses import Excuse
 from clusterproof.properties.needed_excuses import NEEDS_NO_EXCUSE, WITHOUT_EXCUSES
 from clusterproof.properties.workloads import CONVERGE
-
-UNDECIDED = "the search for a proof that they recover without it did not finish"
 
 
 def searched_excuses(
@@ -52,7 +50,7 @@ def searched_excuses(
     for row in plain:
         verdicts = {one.verdict for one in own if question.workload or one.object_name == row}
         if verdicts != {Verdict.PROVED}:  # a cell keeps its first excuse
-            yield EventCell(workload=row, event=question.event, excuse=UNDECIDED)
+            yield EventCell(workload=row, event=question.event, excuse=UNDECIDED_EXCUSE)
 
 
 def _doubtful(plan: EventPlan, group: WorkloadGroup, question: Question) -> set[str]:

@@ -11,7 +11,7 @@ from clusterproof.checker.inputs.clusters.facts.open_counts import open_counts
 from clusterproof.checker.inputs.clusters.facts.scalers import scalers
 from clusterproof.checker.inputs.clusters.shared_servers import shared_servers
 from clusterproof.checker.inputs.targets.request import Request
-from clusterproof.checker.recovery.lost_zones import reason_for_a_zone, waiting_lines
+from clusterproof.checker.recovery.lost_zones import waiting_lines
 from clusterproof.checker.recovery.plan import EventPlan, Promise, WorkloadGroup
 from clusterproof.checker.recovery.questions import (
     DRAIN,
@@ -24,14 +24,14 @@ from clusterproof.checker.recovery.questions import (
     questions_of,
     with_questions,
 )
-from clusterproof.checker.recovery.spared_nodes import NO_OTHER_NODE, loses_the_only_node, spared_node_limits
-from clusterproof.checker.results.cell import EventCell
+from clusterproof.checker.recovery.spared_nodes import loses_the_only_node, spared_node_limits
+from clusterproof.checker.results.cell import NO_OTHER_NODE, EventCell
 from clusterproof.groups import grouped
 from clusterproof.models.kubernetes.api.refs import Ref
 from clusterproof.models.kubernetes.check_scope import EFFECTS
 from clusterproof.models.kubernetes.setup.workloads import full_name, replicas_of, workloads_of
 from clusterproof.models.kubernetes.state.scope import ClusterScope
-from clusterproof.properties.excuses import Excuse, excuses
+from clusterproof.properties.excuses import Excuse, excuses, reason_for_a_zone
 from clusterproof.properties.nodes import drain_is_not_blocked
 from clusterproof.properties.workloads import CONVERGE
 from clusterproof.wording import dashed, some_of

@@ -18,17 +18,10 @@ from clusterproof.models.kubernetes.components.lost_zones import can_lose_zone_o
 from clusterproof.models.kubernetes.decisions.node_lifecycle import zone_name
 from clusterproof.models.kubernetes.setup.initial.pod_pools import pod_pools
 from clusterproof.models.kubernetes.state.scope import ClusterScope
-from clusterproof.properties.excuses import Excuse, excuses, has_tied_claim
+from clusterproof.properties.excuses import ZONE_REASONS, Excuse, excuses, has_tied_claim, reason_for_a_zone
 from clusterproof.wording import some_of
 
 MAX_NAMES = 12
-_REASONS = {
-    Excuse.CLAIM: "a disk is stored there or is still in use there",
-    Excuse.PIN: "no node of another zone is allowed",
-    Excuse.NEED: "another workload that may wait is needed",
-    Excuse.KIND: "only Deployments are required to recover without the zone",
-}
-"""The words for the excuses that read differently for a zone."""
 
 
 def refuse_without_zones(whole: WholeCluster, request: Request) -> None:
@@ -54,14 +47,9 @@ def waiting_lines(plan: EventPlan, without_pods: set[str]) -> Iterator[str]:
     with_claims = (each for each in plan.whole.dumped.lasting if each.has_claims)
     found += ((Excuse.CLAIM, _name(pod)) for each in with_claims for pod in each.pods if pod.node)
     by_excuse = grouped(found)
-    for excuse in (each for each in dict.fromkeys([*_REASONS, *Excuse]) if each in by_excuse):
+    for excuse in (each for each in dict.fromkeys([*ZONE_REASONS, *Excuse]) if each in by_excuse):
         names = some_of(sorted({*by_excuse[excuse]}), MAX_NAMES)
         yield f"{names} may wait until a lost zone returns, because {reason_for_a_zone(excuse)}."
-
-
-def reason_for_a_zone(excuse: Excuse) -> str:
-    """The words for an excuse after the loss of a zone."""
-    return _REASONS.get(excuse, excuse.value)
 
 
 def _waiting_in(group: WorkloadGroup, whole: WholeCluster) -> Iterator[tuple[Excuse, str]]:

@@ -10,8 +10,6 @@ from clusterproof.checker.recovery.questions import Question
 from clusterproof.limits import Limit, LimitKind
 from clusterproof.wording import series
 
-NO_OTHER_NODE = "the cluster has no other node"
-
 
 def loses_the_only_node(plan: EventPlan, question: Question) -> bool:
     """Whether the answer is no without any search. Named properties and faults still need one."""

@@ -84,7 +84,7 @@ def test_a_strategy_takes_two_steps(apply: Apply, tool: str, make: Any, kind: st
     between, fix = merged(old, {"spec": first}), fix_for(make, old)
     new = merged(between, fix.patches[0])
 
-    assert words in fix.what_to_do
+    assert (words in fix.what_to_do, fix.first_patch["spec"]) == (True, first)
     assert apply(old)
     assert tool == "client-side" or not apply(new)
     assert [apply(between), apply(new)] == [True, True]

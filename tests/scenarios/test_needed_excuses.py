@@ -9,8 +9,9 @@ import pytest
 from support.kubernetes.builder import apart, app, as_text, node, webhook, workload
 
 from clusterproof.checker.cli import main
-from clusterproof.checker.recovery import excuse_search, guarantees
+from clusterproof.checker.recovery import guarantees
 from clusterproof.checker.recovery.event_search import EventSearch
+from clusterproof.checker.results.cell import UNDECIDED_EXCUSE
 from clusterproof.properties.excuses import Excuse
 from clusterproof.system import Bounds
 
@@ -105,5 +106,5 @@ def test_unfinished_searches_leave_no_plain_proof(monkeypatch):
 
     found = cell(ROLLOUT, workload())
 
-    assert found["excuse"] == excuse_search.UNDECIDED
+    assert found["excuse"] == UNDECIDED_EXCUSE
     assert [each["code"] for each in found["limits"]] == ["not-played-back"]

@@ -43,11 +43,9 @@ def _two_steps(fix: Fix, first_patch: Yaml, old: WrittenObject, writer: _Writer)
     (first,) = _edits(first_fix, [old], writer)
     before, after = values_to_set(first_fix, [old]), values_to_set(fix, [between])
     is_of_values = bool(before and after)
-    if is_of_values:
-        lines = tuple(writer.fields(node_of(before), merged(before, after)))
-    else:
-        lines = _diff(fix.patches[0], between, writer).lines
-    lines = tuple(attrs.evolve(line, number=None) for line in lines)
+    if not is_of_values:
+        before, after = value_of(between.node)["spec"], fix.patches[0]["spec"]
+    lines = tuple(attrs.evolve(line, number=None) for line in writer.fields(node_of(before), merged(before, after)))
     second = Diff(place=first.place, lines=lines, is_of_values=is_of_values, heading=SECOND_STEP)
     return attrs.evolve(first, heading=FIRST_STEP), second
 

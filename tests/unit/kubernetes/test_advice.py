@@ -53,10 +53,10 @@ DRAIN = {"drains": [WORKER], "actions": {"drain": 1}}
 PROBE = "readinessProbe: {tcpSocket: {port: 80}}"
 ADD_PROBE = f"{PROBE}}}]."
 TWICE, TWO_PODS = "only if two pods can safely run side by side.", ("Run two pods.", "The patch is spec.replicas: 2")
-ROLLING = "The patch is spec.strategy: {type: RollingUpdate, rollingUpdate: {maxSurge: %d, maxUnavailable: %d}}."
+ROLLING = "The patch is spec.strategy.rollingUpdate: {maxSurge: %d, maxUnavailable: %d}."
 START_FIRST = (
     "Start the new pod first: set maxSurge to 1 and maxUnavailable to 0. "
-    "Make this change only if old and new pods can safely run side by side. " + ROLLING % (1, 0)
+    "Make this change only if old and new pods can safely run side by side."
 )
 STOP_FIRST = "Stop an old pod before a new pod starts: set maxSurge to 0 and maxUnavailable to 1. " + ROLLING % (0, 1)
 NAME_TAINTS = "with the tolerations that the pods need. The pods can then no", "spec.template.spec.tolerations: []."
@@ -105,13 +105,14 @@ ADVICE = {
     ),
     "a rollout that stops the old pod first": Advice(
         (deployment(2, strategy=RECREATE, container=PROBE), service()),
-        START_FIRST,
+        f"{START_FIRST} The patch is spec.strategy: "
+        "{type: RollingUpdate, rollingUpdate: {maxSurge: 1, maxUnavailable: 0}}.",
         (deployment(2, strategy="{type: RollingUpdate}", container=PROBE), service()),
         ROLLOUT,
     ),
     "a rollout that never starts a pod too many": Advice(
         (deployment(1, strategy=IN_PLACE, container=PROBE), service()),
-        START_FIRST,
+        f"{START_FIRST} {ROLLING % (1, 0)}",
         (deployment(1, strategy="{rollingUpdate: {maxSurge: 1, maxUnavailable: 0}}", container=PROBE), service()),
         ROLLOUT,
     ),
@@ -119,7 +120,8 @@ ADVICE = {
         (claim(), deployment(strategy="{}", spec=USED, container=PROBE)),
         "then use the strategy Recreate without rollingUpdate. The first step is needed because the API server may "
         "reject a direct switch to Recreate. web will be down during each rollout, and will stay "
-        "down if a rollout fails. The patch is spec.strategy: {type: Recreate, rollingUpdate: null}.",
+        "down if a rollout fails. The patch is spec.strategy.rollingUpdate: {maxSurge: 0, maxUnavailable: 1} in the "
+        "first step, and then spec.strategy: {type: Recreate, rollingUpdate: null}.",
         (claim(), deployment(strategy=RECREATE, spec=USED, container=PROBE)),
         {**ROLLOUT, "workers": 2},
     ),
