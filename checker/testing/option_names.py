@@ -12,6 +12,7 @@ _ARGUMENTS = (
     (r"\}\s+settings=\{", ", "),
     (r"--zones\s+(\d+)", r'settings={"zones": \1}'),
     (r"--(startup|zones)(?![\w=-])", r'settings={"\1": ...}'),
+    (r"--event\s+([\w-]+)", r'events="\1"'),
     (r"--nodes(?![\w=-])", "nodes=..."),
     (r"--twice\s+([\w./-]+)", r'the annotation clusterproof/may-run-twice: "true" on \1'),
     (r"(\bin\s+|\()-v\b", rf"\1{PAGE}"),
