@@ -37,12 +37,12 @@ CASES = {
         "",
     ),
     "a bare pod": ([WEB, bare_pod("tool")], [], "yes, but", YES, "but nothing replaces Pod/tool."),
-    "a limit": (
+    "a caveat": (
         [asking("web", 1, kind="Rollout") | {"apiVersion": "argoproj.io/v1alpha1"}],
         [],
         "yes, but",
         YES,
-        "limits",
+        "caveats",
     ),
     "a mistake": ([WEB, service(selector={"app": "wbe"})], [], "yes", YES, "but the manifests have a MISTAKE."),
     "another event": (

@@ -39,6 +39,7 @@ def diffs_of(fix: Fix, written: Sequence[WrittenObject], secret_values: Collecti
 
 def _two_steps(fix: Fix, first_patch: Yaml, old: WrittenObject, writer: _Writer) -> tuple[Diff, Diff]:
     """The edit of the first step, and the edit of its result."""
+    assert len(fix.patches) == 1, "the second step would hide the other patches"
     first_fix, between = attrs.evolve(fix, patches=(first_patch,)), patched(old, first_patch)
     (first,) = _edits(first_fix, [old], writer)
     before, after = values_to_set(first_fix, [old]), values_to_set(fix, [between])
