@@ -44,7 +44,7 @@ def no_answer(reason: str) -> Diagnostic:
 
 
 def news_json(news: News) -> str:
-    """The file. Only `read_news` of the same release has to understand it."""
+    """The file. Later releases read it, too, so a new key has to be optional."""
     return json.dumps({"news": attrs.asdict(news)}, indent=1, default=lambda member: member.value) + "\n"
 
 
@@ -77,9 +77,10 @@ def _diagnostic(item: Reader) -> Diagnostic:
 
 
 def _impact(item: Reader) -> Impact:
-    return Impact(item.text("event"), item.text("without_fix"), item.text("with_fix"), item.text("name"))
+    name = item.text("name") if "name" in item else ""
+    return Impact(item.text("event"), item.text("without_fix"), item.text("with_fix"), name)
 
 
 def _diff(item: Reader) -> Diff:
     lines = (each.record(DiffLine, mark=Mark(each.text("mark"))) for each in item.inners("lines"))
-    return item.record(Diff, lines=tuple(lines))
+    return item.record(Diff, ["heading"], lines=tuple(lines))
