@@ -7,9 +7,8 @@ import textwrap
 from collections.abc import Sequence
 from typing import NoReturn
 
-from attrs import frozen
-
 from clusterproof.checker.cli import help_texts
+from clusterproof.data_classes import frozen
 
 WIDTH = 100
 """The width of reports. It is fixed, so that the short help has the same lines in every terminal."""
