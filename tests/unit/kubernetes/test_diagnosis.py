@@ -75,7 +75,7 @@ def test_a_rollout_is_told_what_is_missing() -> None:
     c = after(after(c, kubectl.rollout, "web"), deployment_controller.create_new_replica_set, "web")
     (found,) = service_unanswered(c, targets_of(at_once, service()), ServiceId("web"), ())
 
-    assert found.change[0].endswith("rollingUpdate: {maxSurge: 1, maxUnavailable: 0}}.")
+    assert found.change[0].endswith("spec.strategy.rollingUpdate: {maxSurge: 1, maxUnavailable: 0}.")
 
 
 @pytest.mark.slow
