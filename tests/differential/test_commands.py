@@ -42,7 +42,6 @@ from support.kubernetes.builder import (
     postgres,
     probe,
     quota,
-    read,
     requests,
     said,
     scaled_object,
@@ -54,8 +53,10 @@ from support.kubernetes.builder import (
     workload,
 )
 from support.kubernetes.drills import drill_cells
+from support.kubernetes.texts import load_document_texts
 
 from clusterproof.checker.cli import main
+from clusterproof.checker.inputs.clusters.facts.argo_rollouts import ROLLOUTS
 from clusterproof.checker.inputs.clusters.facts.dependencies.discovery import find_dependencies
 from clusterproof.checker.inputs.clusters.facts.finding import facts_in
 from clusterproof.checker.inputs.clusters.facts.record import FactKind
@@ -91,6 +92,7 @@ IN_PLACE = {"rollingUpdate": {"maxSurge": 0, "maxUnavailable": 1}}
 SIDECAR = {"containers": [{"name": "web", "image": "web:1"}, {"name": "proxy", "image": "envoy:1", **READY}]}
 STORED_AT_ZERO = with_metadata(autoscaler(0, 2, metrics=[QUEUE]), uid="1")
 """The API server has accepted it, so the default version of Kubernetes does not refuse it."""
+ARGO_ROLLOUT = workload("cart") | {"apiVersion": "argoproj.io/v1alpha1", "kind": "Rollout"}
 OTHER_SCALER = thing("Scaler", "web", "example.com/v1", spec={"scaleTargetRef": {"name": "web"}})
 
 EXAMPLES: dict[FactKind, tuple[str, Objects, Answer]] = {
@@ -118,7 +120,7 @@ EXAMPLES: dict[FactKind, tuple[str, Objects, Answer]] = {
         Answer.LIMITED,
     ),
     FactKind.DROPPED_WEBHOOK: (CRASH, [web(), service(), webhook("elsewhere")], Answer.LIMITED),
-    FactKind.OTHER_OWNER: (DRAIN, [web(), service(), budget(), postgres(1)], Answer.LIMITED),
+    FactKind.OTHER_OWNER: (DRAIN, [web(), service(), budget(), ARGO_ROLLOUT], Answer.LIMITED),
     FactKind.TINY_LIMIT: (CRASH, [web({"resources": {"limits": {"memory": "512m"}}}), service()], Answer.NONE),
     FactKind.MISSING_OBJECT: (
         CRASH,
@@ -236,10 +238,15 @@ def agreeing_answers(objects: Objects, event: str) -> dict[str, Answer]:
 def test_every_kind_of_fact_reaches_every_command(kind: FactKind) -> None:
     """Each kind has an example, on which the commands agree, and which limits or decides the check."""
     event, objects, expected = EXAMPLES[kind]
-    manifests = read(*objects)
+    manifests = load_document_texts([("web.yaml", as_text(*objects))], custom=ROLLOUTS)
 
     assert kind in {each.kind for each in facts_in(manifests, find_dependencies(manifests, Request()))}
     assert agreeing_answers(objects, event)["check"] is expected
+
+
+def test_unknown_pods_put_a_caveat_on_a_drain_under_a_budget() -> None:
+    """They are no fact about a workload, but their reach concerns the check as one would."""
+    assert agreeing_answers([web(), service(), budget(), postgres(1)], DRAIN)["check"] is Answer.LIMITED
 
 
 @pytest.mark.parametrize("event", EVENTS)
