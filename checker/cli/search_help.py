@@ -9,6 +9,7 @@ from typing import NoReturn
 
 from clusterproof.checker.cli import help_texts
 from clusterproof.data_classes import frozen
+from clusterproof.wording import aligned
 
 WIDTH = 100
 """The width of reports. It is fixed, so that the short help has the same lines in every terminal."""
@@ -93,8 +94,8 @@ def _event_names(texts: SearchHelp) -> str:
 def _drilled_events() -> str:
     from clusterproof.checker.inputs.clusters.events.catalogue import EVENTS  # it loads the model
 
-    width = max(len(event.name) for event in EVENTS)
-    return "".join(["events:\n", *(f"  {event.name:{width}}  {event.says}\n" for event in EVENTS)])
+    lines = aligned([(event.name, event.says) for event in EVENTS])
+    return "".join(["events:\n", *(f"  {line}\n" for line in lines)])
 
 
 def _row(action: argparse.Action) -> str:
