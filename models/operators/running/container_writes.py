@@ -11,7 +11,13 @@ from typing import Any
 
 from clusterproof.models.operators.advice import proposal
 from clusterproof.models.operators.running.container import SCRATCH, scratch_folder
-from clusterproof.models.operators.running.sandbox import Sandbox, entered_sandbox, is_in_a_sandbox, stand_in
+from clusterproof.models.operators.running.sandbox import (
+    Sandbox,
+    audit_in_sandboxes,
+    entered_sandbox,
+    is_in_a_sandbox,
+    stand_in,
+)
 
 _CHANGES: dict[str, tuple[str, dict[int, int | None]]] = {
     "open": ("writes", {0: None}),
@@ -81,4 +87,4 @@ for _name in ("chmod", "mkdir", "open", "remove", "rmdir", "unlink", "utime"):
 for _name in ("rename", "replace"):
     stand_in(os, _name, _in_the_scratch_folder(getattr(os, _name), 2))
 stand_in(shutil, "rmtree", _in_the_scratch_folder(shutil.rmtree, 1))
-sys.addaudithook(_guard)
+audit_in_sandboxes(_guard)

@@ -113,6 +113,9 @@ class Sandbox:
         outer, null = random.getstate(), open(_NULL, "w", encoding="utf-8", closefd=False)  # noqa: SIM115
         own = [(sys, "stdout", null), (sys, "stderr", null), (tempfile, "tempdir", scratch_folder())]
         self.restart(self.seed, self.now)
+        while _UNINSTALLED_HOOKS:
+            sys.addaudithook(_UNINSTALLED_HOOKS[-1])
+            _UNINSTALLED_HOOKS.pop()  # only now, so that an interrupt cannot lose the hook
         _ENTERED.append(self)
         try:
             with (
@@ -344,6 +347,7 @@ def replaced(replacements: Sequence[tuple[object, str, object]]) -> Generator[No
 
 _ENTERED: list[Sandbox] = []
 _STAND_INS: list[tuple[object, str, object]] = []
+_UNINSTALLED_HOOKS: list[Callable[[str, tuple[Any, ...]], None]] = []
 
 STAND_IN_FOR: dict[int, object] = {}
 """The stand-ins by the id of the real function, for modules that imported that function before the check."""
@@ -369,6 +373,11 @@ def put_in_sandboxes(owner: object, name: str, value: object) -> None:
     if isinstance(owner, ModuleType):
         STAND_IN_FOR[id(getattr(owner, name))] = value
     _STAND_INS.append((owner, name, value))
+
+
+def audit_in_sandboxes(hook: Callable[[str, tuple[Any, ...]], None]) -> None:
+    """Install an audit hook when a sandbox is first entered. It slows down the whole process, and cannot be removed."""
+    _UNINSTALLED_HOOKS.append(hook)
 
 
 def is_in_a_sandbox() -> bool:
