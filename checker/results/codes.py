@@ -311,6 +311,14 @@ _CODES = (
         fixes=("second-pod", "budget", "spread"),
     ),
     Code(
+        name="starting-pods",
+        rank=Rank.OBVIOUS,
+        summary="An event strikes while pods start",
+        title="{name} has pods that are still starting",
+        explanation="The pods are new and show no fault, but they take no requests yet when the event begins.",
+        remedy="Wait until the pods are ready. --healthy shows what remains then.",
+    ),
+    Code(
         name="unknown-cause",
         rank=Rank.SEVERAL_PODS,
         summary="An outage of unknown cause",

@@ -28,10 +28,10 @@ class Results:
 
     @property
     def failures(self) -> list[Failure]:
-        """What the drill finds stuck or never answering. A row that is broken only until its pod has started is not."""
+        """What the drill finds stuck or never answering."""
         rows = {each["name"]: each for each in (*self.drill["services"], *self.drill["entry_points"])}
         found = [Failure(self, rows[each["object"]], {*each["codes"]}, is_stuck=each["stuck"]) for each in self.endless]
-        named = {each["object"] for each in self.outages}
+        named = {each["object"] for each in self.endless}
         broken = (row for name, row in rows.items() if row["broken"] and name not in named)
         return [*found, *(Failure(self, row, {"broken"}) for row in broken)]
 

@@ -28,6 +28,8 @@ CLUSTERS = scaled(int(os.environ.get("ENDLESS_CLUSTERS", "75")))
 MAX_STATES = 1_000
 EVENTS_OF_CASES = ("rollout", "upgrade", "worker-lost")
 CASES = dumped_cases()
+JUST_STARTED = (326, 417)
+"""The seeds of clusters in which the only pod of a Service has just started."""
 
 
 def result_of(folder: Path, *words: str):
@@ -58,7 +60,7 @@ def unintended(cluster: Sequence[str], events: Sequence[str], folder: Path) -> l
     return [f"{one.results.event}: {one}" for one in failures if not any(each.excuses(one) for each in INTENDED)]
 
 
-@pytest.mark.parametrize("seed", range(FIRST_SEED, FIRST_SEED + CLUSTERS))
+@pytest.mark.parametrize("seed", sorted({*range(FIRST_SEED, FIRST_SEED + CLUSTERS), *JUST_STARTED}))
 def test_a_drawn_cluster_does_not_pass(seed, tmp_path):
     """The relation holds for a cluster with any features, in any state."""
     asked = crossed_from(Random(seed)).asked

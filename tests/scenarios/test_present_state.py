@@ -86,6 +86,37 @@ def test_a_service_without_a_ready_pod_is_down(tmp_path: Path, listed: list[Obje
     assert found.said("down-now")[0].startswith("web is down now, with 0 of 2 pods ready")
 
 
+@pytest.mark.parametrize(
+    ("second", "event", "cell", "codes"),
+    [
+        (pod("web-b", "n2", ready=False, age=3), "worker-lost", "some", []),
+        (pod("web-b", "n2", ready=False, age=3), "control-plane-away", "down 600", ["starting-pods"]),
+        (pod("web-b", "n2"), "worker-lost", "down 7", ["starting-pods"]),
+        (CRASHING, "worker-lost", "down 360", ["unhealthy-pods"]),
+    ],
+    ids=["both start", "the event prolongs the start", "the event takes the ready pod", "the other pod crashes"],
+)
+def test_a_pod_that_has_just_started_is_not_unhealthy(tmp_path, second, event, cell, codes):
+    """The wait for it is no outage, unless an event causes or prolongs that wait."""
+    dump = [*NODES, *workload("web"), pod("web-a", "n1", ready=False, age=3), second]
+
+    found = drill(tmp_path, dump, f"--event={event}")
+
+    assert (found.cell("web", event), [each["code"] for each in found.data["causes"]]) == (cell, codes)
+    assert found.data["exit_code"] == (1 if codes else 0)
+
+
+@pytest.mark.slow
+@pytest.mark.parametrize(("age", "status"), [(HOUR, "True"), (3, "Unknown")], ids=["old", "on a dead node"])
+def test_a_pod_that_will_not_become_ready_is_not_starting(tmp_path, age, status):
+    """Its Service is broken, even if a replacement would run some minutes later."""
+    nodes = [node("n1", "a", condition("Ready", status, 2)), *NODES[1:]]
+
+    found = drill(tmp_path, [*nodes, *workload("web", 1), pod("web-a", "n1", ready=False, age=age)], "--event=rollout")
+
+    assert (found.data["exit_code"], bool(found.row("web")["broken"])) == (1, True)
+
+
 @pytest.mark.slow
 def test_a_later_pod_of_a_stateful_set_outlives_a_failing_one(tmp_path: Path) -> None:
     """Pods keep their ordinals, although the controller would not create db-1 while db-0 fails."""

@@ -175,7 +175,7 @@ class RunOutcomes:
 
 
 def defects_of(world: World) -> dict[str, Defect]:
-    """The defects in a deployed cluster, by subject."""
+    """The defects in a deployed cluster, by subject. Pods that have just started, and will run, are none."""
     targets = partial(target_among, world.cluster.applications)
     if world.cluster.transition:  # only the pods count, because a new Service that misses them is part of the change
         lacking = workloads_lacking_pods(world.state, world.workload_of)
@@ -183,6 +183,8 @@ def defects_of(world: World) -> dict[str, Defect]:
         return {each.name: Defect(False, why_lacking(world.part(each.workloads), targets)) for each in subjects}
     found = dict(world.cluster.defects)
     for name, subject in world.subjects.items():
+        if name in world.starting:
+            continue
         if subject.availability(world.state) is Availability.NONE_ANSWERED:
             why = (
                 found[name].why

@@ -5,7 +5,7 @@ from collections.abc import Iterator, Mapping, Sequence
 import attrs
 
 from clusterproof.checker.drill.model.causes import Cause, Harm
-from clusterproof.checker.drill.model.outcome import FOREVER, Outcome, ServiceResult
+from clusterproof.checker.drill.model.outcome import FOREVER, Outcome, ServiceResult, Source
 from clusterproof.checker.drill.model.story import Reason, Why
 from clusterproof.checker.drill.outcomes.own_causes import Objects, Suspect, placed_cause
 from clusterproof.checker.drill.simulate.cluster import DrilledCluster
@@ -146,6 +146,10 @@ class _Tracer:
                 return placed_cause(self._objects, "out-of-memory", name, Ref.named(name))
             if found := Suspect(self._cluster, self._applications[name], name, row, self._objects).cause(event, fact):
                 return found
+        starting = next(filter(self._cluster.present.is_starting, row.workloads), None)
+        is_in_the_dump = fact.origin is not None and fact.origin.placement.source is Source.REAL
+        if starting and is_in_the_dump and 0 < fact.seconds < FOREVER:
+            return placed_cause(self._objects, "starting-pods", starting, Ref.named(starting))
         return self._of_row("unknown-cause", row, _name_of(row))
 
     def _suspects(self, row: ServiceResult, fact: Outcome) -> list[str]:

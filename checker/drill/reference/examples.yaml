@@ -25,6 +25,12 @@ unhealthy-pods:
       conditions: [{type: Ready, status: "False"}]
       containerStatuses: [{name: web, state: {waiting: {reason: CrashLoopBackOff}}}]
   options: --event worker-lost
+starting-pods:
+  running_pod:
+    status:
+      startTime: "2026-03-02T11:59:57Z"
+      conditions: [{type: Ready, status: "False", lastTransitionTime: "2026-03-02T11:59:57Z"}]
+  options: --event worker-lost
 eviction-refused:
   objects:
     - &strict-budget
@@ -245,7 +251,7 @@ lost-data:
 # --- rules about running clusters
 
 down-now:
-  explanation: Too few of its pods are ready. This fails the run, unless you accept it.
+  explanation: Too few of its pods are ready. This fails the run, unless the pods have just started or you accept it.
   running_pods: *crashing
 node-problem:
   explanation: No new pod goes there. Pods on a node that is down count as not ready.

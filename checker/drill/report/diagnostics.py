@@ -192,7 +192,7 @@ class Describer:
             elif self._result.are_fixes_tried_alone and not all(fix.caution for fix in cure.fixes):
                 yield "not tried", "The fix may harm other applications. Add -v to test that."
             yield from self._names("still fails with", self._still_needed(finding), is_full=False)
-        elif cause.code == "unhealthy-pods":
+        elif cause.code in ("unhealthy-pods", "starting-pods"):
             yield "help", CODES[cause.code].remedy
         elif finding.defect:
             yield from (("help", each) for each in diagnosis_of(finding.defect).change[:2])

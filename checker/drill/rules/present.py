@@ -28,7 +28,7 @@ _SPARE = "{0} {0:has|each have} {healthy:#healthy pod} of {wanted}" + _WHY + "."
     comes_first=True,
 )
 def down_now(facts: Facts) -> Iterator[Note]:
-    """The row of the Service fails the run."""
+    """The row of the Service fails the run, unless its pods have just started."""
     for row, data in _lacking_pods(facts):
         if data["healthy"] < row.needed:
             yield note_on(row.name, **data)

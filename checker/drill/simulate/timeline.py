@@ -59,6 +59,13 @@ class Timeline:
         """The timeline without the changes after a given second."""
         return Timeline(tuple(change for change in self.changes if change[0] <= seconds))
 
+    def without_start(self, seconds: int) -> Timeline:
+        """The timeline without the wait for pods that need some seconds anyway. A longer wait counts in full."""
+        wait = next(self.spans(DOWN), None)
+        if wait is None or wait.begins > 0 or wait.ends > seconds:
+            return self
+        return Timeline(((0, Availability.ANSWERED), *(change for change in self.changes if change[0] >= wait.ends)))
+
     def spans(self, during: Collection[Availability]) -> Iterator[Span]:
         """The intervals in which the availability has one of these values."""
         since = None

@@ -21,7 +21,7 @@ from clusterproof.checker.drill.simulate.obstacles import why_drain_waits
 from clusterproof.checker.drill.simulate.part import part_of
 from clusterproof.checker.drill.simulate.placements import Colocation
 from clusterproof.checker.drill.simulate.subjects import Subject, all_subjects
-from clusterproof.checker.drill.simulate.timeline import Timeline, with_failovers
+from clusterproof.checker.drill.simulate.timeline import DOWN, Timeline, with_failovers
 from clusterproof.checker.drill.simulate.versions import delete_missing
 from clusterproof.checker.inputs.clusters.assumed_capacity import with_unlimited_capacity
 from clusterproof.checker.inputs.clusters.events.catalogue import Event, Release
@@ -133,6 +133,8 @@ class World:
         self.sim.recording, self.sim.prefer = True, self._option
         self._empty = self.sim.mark()
         self._deployed: tuple[Placement, Mark] | None = None
+        self.starting: Mapping[str, int] = {}
+        """The subjects whose pods have just started, each with the time from which it answers without any event."""
 
     @property
     def state(self) -> Cluster:
@@ -180,7 +182,31 @@ class World:
         real.finish(sim.settle if is_frozen else self.follow, is_real=is_real)
         if self.cluster.unstartable:
             sim.edit(delete_missing)
+        self.starting = self._starting() if is_frozen else {}
         self._deployed = placement, sim.mark()
+
+    def _starting(self) -> dict[str, int]:
+        """Let the new pods of a dump start, and take that back. A subject counts only if all its pods then run."""
+        present = self.cluster.present
+        answers_at = {}
+        for name, subject in self.subjects.items():
+            lacking = [each for each in subject.workloads if present.is_failing(each)]
+            if lacking and all(map(present.is_starting, lacking)):
+                answers_at[name] = self.sim.now
+        if not answers_at:
+            return {}
+        down = {name for name in answers_at if self.sim.watched((name, "availability")) in DOWN}
+        changes = len(self.sim.changes)
+        with self.undone():
+            self.follow()
+            for time, (name, what), value in self.sim.changes[changes:]:
+                if name in down and what == "availability" and value not in DOWN:
+                    answers_at[name] = time
+                    down.remove(name)
+            return {name: time for name, time in answers_at.items() if self._is_whole(self.subjects[name])}
+
+    def _is_whole(self, subject: Subject) -> bool:
+        return subject.availability(self.state) not in DOWN and subject.running(self.state) >= (subject.pods or 0)
 
     def _option(self, action: Action[Any], arguments: tuple[Any, ...], options: Sequence[Any]) -> Any:
         if self._choice is not None and self._choice in options:
@@ -234,6 +260,8 @@ class World:
             if what == "candidates":
                 candidates[name].append((time - run.began, value))
         timelines = {name: Timeline.of(own) for name, own in found.items()}
+        for name in self.starting.keys() & timelines.keys():
+            timelines[name] = timelines[name].without_start(self.starting[name] - run.began)
         for name in leaders.keys() & timelines.keys():
             timelines[name] = with_failovers(timelines[name], candidates[name], leaders[name].failover_seconds)
         run.timelines = self.needs.with_endless_loops(timelines)

@@ -126,6 +126,13 @@ class Present:
         """Whether a workload has a healthy pod, whatever its manifest suggests."""
         return workload in self.workloads and bool(self.workloads[workload].healthy)
 
+    def is_starting(self, workload: str) -> bool:
+        """Whether a workload lacks healthy pods only because its pods have just started."""
+        if not self.is_failing(workload):
+            return False
+        real = self.workloads[workload]
+        return real.is_catching_up and self.dead_nodes.isdisjoint(real.nodes)
+
     def is_failing(self, workload: str) -> bool:
         """Whether the simulation lets pods of a workload fail."""
         return self.is_exact and workload in self.workloads and self.workloads[workload].is_failing
