@@ -5,23 +5,25 @@ from __future__ import annotations
 import gc
 import os
 import re
+import secrets
 import signal
 from collections.abc import Iterator
 from functools import cache
 from pathlib import Path
 
 import pytest
-from hypothesis import find, settings
+from hypothesis import find, is_hypothesis_test, seed, settings
 from hypothesis.internal.conjecture import providers
 from hypothesis.strategies import none
 from support.harness.checkout import Checkout
-from support.harness.effort import THOROUGH_FACTOR, USUAL_EXAMPLES, is_thorough
+from support.harness.effort import FACTORS, SEED_VARIABLE, USUAL_EXAMPLES, is_thorough, run_seed
 
 # Runs on a developer's machine try new examples each time; runs on a CI server repeat the same ones, however slow the
-# machine is. `--hypothesis-profile thorough` tries ten times as many.
+# machine is. support/harness/effort.py explains the other profiles.
 settings.register_profile("dev", max_examples=USUAL_EXAMPLES, print_blob=True)
 settings.register_profile("ci", settings.get_profile("dev"), derandomize=True, deadline=None, database=None)
-settings.register_profile("thorough", max_examples=USUAL_EXAMPLES * THOROUGH_FACTOR, deadline=None, print_blob=True)
+for _name, _factor in FACTORS.items():
+    settings.register_profile(_name, settings.get_profile("ci"), max_examples=USUAL_EXAMPLES * _factor)
 settings.load_profile("ci" if os.environ.get("CI") else "dev")
 
 # Hypothesis mixes the constants of editable packages into its examples. Reading ours takes seconds, and every edit
@@ -39,9 +41,6 @@ SLOW = {"differential", "quality"}
 
 SLOW_FILE = re.compile(rb"^pytestmark = (\[\s*)?pytest\.mark\.slow\b", re.MULTILINE)
 
-MANY_CASES, SAMPLED_STEP = 6, 3
-"""`--sample` keeps every third case of a slow test that has six or more. An odd step keeps both kinds of a pair."""
-
 ABOUT_AUDITS = {"snapshots", "test_audit.py", "test_proof_basis.py"}
 """Tests that look at the audit of a proof, or at what is printed about it."""
 
@@ -51,8 +50,31 @@ ABOUT_THE_MODEL = {"kubernetes", "test_high_availability.py", "test_reference_sc
 
 def pytest_addoption(parser: pytest.Parser) -> None:
     """Add the options of this suite."""
-    parser.addoption("--sample", action="store_true", help="run only every third case of the slow tests that have many")
     parser.addoption("--rewrite-snapshots", action="store_true", help="write the golden files instead of comparing")
+
+
+def pytest_configure(config: pytest.Config) -> None:
+    """Draw a new seed for the profile `full`. The processes of xdist start later, and inherit it."""
+    chosen = os.environ.get(SEED_VARIABLE)
+    if chosen and not chosen.isdecimal():
+        raise pytest.UsageError(f"{SEED_VARIABLE} is {chosen!r}; write a whole number, such as 42")
+    if not chosen and config.getoption("--hypothesis-profile") == "full":
+        os.environ[SEED_VARIABLE] = str(secrets.randbits(31))
+
+
+def pytest_report_header() -> list[str]:
+    """Say how to draw the same cases again, also for a run that never ends."""
+    profile = settings.get_current_profile_name()
+    if profile not in FACTORS:
+        return []
+    return [f"To draw the same cases: {SEED_VARIABLE}={run_seed()} pytest -m '' --hypothesis-profile {profile}"]
+
+
+def pytest_terminal_summary(terminalreporter: pytest.TerminalReporter, exitstatus: int) -> None:
+    """Repeat the seed below the failures."""
+    if exitstatus != pytest.ExitCode.OK:
+        for line in pytest_report_header():
+            terminalreporter.write_line(line)
 
 
 def pytest_ignore_collect(collection_path: Path, config: pytest.Config) -> bool | None:
@@ -63,26 +85,13 @@ def pytest_ignore_collect(collection_path: Path, config: pytest.Config) -> bool 
 
 
 def pytest_collection_modifyitems(config: pytest.Config, items: list[pytest.Item]) -> None:
-    """Mark the tests of slow folders, so that only `-m slow` runs them, and begin with the file that takes longest."""
+    """Mark the tests of slow folders, give those with `@given` the seed of the run, and order the files."""
     items.sort(key=lambda item: item.path.name != "test_ray.py")
     for item in items:
         if _is_in_a_slow_folder(item.path):
             item.add_marker(pytest.mark.slow)
-    if config.getoption("--sample"):
-        left_out = set(_outside_the_sample(items))
-        config.hook.pytest_deselected(items=[*left_out])
-        items[:] = [item for item in items if item not in left_out]
-
-
-def _outside_the_sample(items: list[pytest.Item]) -> Iterator[pytest.Item]:
-    """Every test keeps some cases, and every page of the manual is still followed."""
-    cases: dict[str, list[pytest.Item]] = {}
-    for item in items:
-        if item.get_closest_marker("slow") and item.path.name != "test_docs.py":
-            cases.setdefault(item.nodeid.partition("[")[0], []).append(item)
-    for own in cases.values():
-        if len(own) >= MANY_CASES:
-            yield from (item for number, item in enumerate(own) if number % SAMPLED_STEP)
+        if run_seed() and is_hypothesis_test(getattr(item, "function", None)):
+            seed(f"{run_seed()} {item.function.__name__}")(item.function)
 
 
 @cache

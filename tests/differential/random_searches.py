@@ -6,9 +6,9 @@ from collections import Counter
 from collections.abc import Callable, Sequence
 from typing import Any
 
-from hypothesis import Phase, given
+from hypothesis import Phase
 from hypothesis import strategies as st
-from support.harness.effort import repeated
+from support.harness.effort import for_drawn
 from support.strategies.hotel_properties import FAIR_TO_IDS
 from support.strategies.symmetric_systems import recipes, symmetric_system
 from support.strategies.world_properties import PROPERTIES
@@ -27,8 +27,9 @@ def compare_worlds(compare: Compare, examples: int, workers: Sequence[int]) -> S
     """Compare searches of random systems that use the whole language."""
     seen = Seen()
 
-    @repeated(examples, phases=[Phase.generate])
-    @given(worlds(PROPERTIES), st.sampled_from(workers), st.sampled_from([64, 96]))
+    @for_drawn(
+        examples, worlds(PROPERTIES), st.sampled_from(workers), st.sampled_from([64, 96]), phases=[Phase.generate]
+    )
     def each(plan: Any, workers: int, bits: int) -> None:
         compare(system_of(plan), workers, bits, seen)
 
@@ -41,8 +42,14 @@ def compare_symmetric_systems(compare: Compare, examples: int, workers: Sequence
     seen = Seen()
     some_properties = st.lists(st.sampled_from(FAIR_TO_IDS), min_size=3, max_size=5, unique=True)
 
-    @repeated(examples, phases=[Phase.generate])
-    @given(recipes(fair=True, counting=True), some_properties, st.sampled_from(workers), st.sampled_from([64, 96]))
+    @for_drawn(
+        examples,
+        recipes(fair=True, counting=True),
+        some_properties,
+        st.sampled_from(workers),
+        st.sampled_from([64, 96]),
+        phases=[Phase.generate],
+    )
     def each(recipe: Any, properties: Any, workers: int, bits: int) -> None:
         compare(symmetric_system(recipe, *properties, declared=True), workers, bits, seen)
 

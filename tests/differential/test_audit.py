@@ -4,8 +4,7 @@ from __future__ import annotations
 
 import attrs
 import pytest
-from hypothesis import given, seed, settings
-from support.harness.effort import scaled
+from support.harness.effort import for_drawn
 from support.strategies.table_systems import Table, properties_of, system_of, tables
 
 from clusterproof import Bounds
@@ -25,9 +24,7 @@ def test_no_true_proof_is_contradicted(timed: bool) -> None:
     """What the reference engine proves, of any kind of property, survives an audit."""
     steps = []
 
-    @seed(1)
-    @settings(max_examples=scaled(15), database=None, deadline=None)
-    @given(tables(timed=timed))
+    @for_drawn(15, tables(timed=timed), fixed_seed=1)
     def compare(table: Table) -> None:
         system = attrs.evolve(system_of(table), properties=properties_of(table))
         known = check_system(system, engine="reference", bounds=Bounds(states=2_000))

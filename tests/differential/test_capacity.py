@@ -2,8 +2,6 @@
 
 from __future__ import annotations
 
-import os
-
 import pytest
 from differential.capacity_comparison import (
     FALSE_FIT,
@@ -17,7 +15,7 @@ from differential.capacity_comparison import (
 )
 from hypothesis import Phase, given, note, seed
 from hypothesis import strategies as st
-from support.harness.effort import repeated
+from support.harness.effort import fixed, for_drawn
 from support.kubernetes.builder import as_text
 from support.strategies.clusters.drawing import busy_dump
 from support.strategies.clusters.running import Running
@@ -27,30 +25,27 @@ from clusterproof.checker.results.capacity import Fit
 
 pytestmark = pytest.mark.slow
 
-DUMPS = int(os.environ.get("CAPACITY_DUMPS", "40"))
-SEED = int(os.environ.get("CAPACITY_SEED", "0"))
+DUMPS = 40
+UNSHRUNK = {"phases": [Phase.generate], "report_multiple_bugs": False}  # a smaller seed gives no smaller dump
 ORDERS = st.randoms(use_true_random=True).map(lambda chance: chance.sample(range(1, 1000), 4))
 
 
-def compare(comparison, only=""):
-    """Fail at the first dump with a mistake. only: a part of its text."""
+def agreement(comparison, only=""):
+    """Return a function that fails for a dump with a mistake. only: a part of its text."""
 
-    @seed(SEED)
-    @repeated(DUMPS, phases=[Phase.generate], report_multiple_bugs=False)  # a smaller seed gives no smaller dump
-    @given(busy_dump(), ORDERS)
     def agrees(cluster, orders):
         note(f"# --event {cluster.event}\n{as_text(*Running.of(cluster).dump())}")
         mistake = next((each for each in comparison.mistakes(cluster, orders) if only in each), "")
         assert not mistake, mistake
 
-    agrees()
+    return agrees
 
 
 def test_no_run_contradicts_the_count(tmp_path):
     """Proved fits and sums hold in every run, a run strands each surely stranded workload, and all results occur."""
     comparison = Comparison(tmp_path)
 
-    compare(comparison)
+    for_drawn(DUMPS, busy_dump(), ORDERS, **UNSHRUNK)(agreement(comparison))()
 
     seen = comparison.seen
     print(dict(seen))  # noqa: T201  (pytest -s shows the counts of a long run)
@@ -74,6 +69,13 @@ def _all_that_move(counted):
 def test_a_planted_defect_is_noticed(tmp_path, monkeypatch, owner, name, defect, mistake):
     """Each relation fails for a defect in the count."""
     monkeypatch.setattr(owner, name, defect)
+    agrees = agreement(Comparison(tmp_path), only=mistake)
+
+    @seed(0)
+    @fixed(DUMPS, **UNSHRUNK)
+    @given(busy_dump(), ORDERS)
+    def compare(cluster, orders):
+        agrees(cluster, orders)
 
     with pytest.raises(AssertionError, match=mistake):
-        compare(Comparison(tmp_path), only=mistake)
+        compare()

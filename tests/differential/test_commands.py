@@ -17,7 +17,7 @@ from pathlib import Path
 from typing import Any
 
 import pytest
-from support.harness.effort import scaled
+from support.harness.effort import seeds
 from support.kubernetes.builder import (
     NO_PROBE,
     QUEUE,
@@ -387,7 +387,7 @@ def random_objects(draw: random.Random) -> Objects:
     return [first, service(marks=marks), disk(), default_class(), *others]
 
 
-@pytest.mark.parametrize("seed", range(scaled(12)))
+@pytest.mark.parametrize("seed", seeds(12))
 def test_commands_agree_on_random_manifests(seed: int) -> None:
     """No command says yes beside another's no, and some command has an answer."""
     answers = agreeing_answers(random_objects(random.Random(seed)), EVENTS[seed % len(EVENTS)])

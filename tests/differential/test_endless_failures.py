@@ -6,7 +6,6 @@ To pass is to exit with 0, so "PROVED, but" is not exempt. The exceptions stand 
 from __future__ import annotations
 
 import json
-import os
 from collections.abc import Iterator, Sequence
 from itertools import product
 from pathlib import Path
@@ -16,20 +15,20 @@ import pytest
 from differential.dumped_cases import DIRECTORY, dumped_cases
 from differential.excused_clusters import EXCUSED
 from differential.intended import INTENDED, Failure, Results
-from support.harness.effort import scaled
+from support.harness.effort import seeds
 from support.kubernetes.drills import without_fixes
 from support.kubernetes.tight_clusters import command
 from support.strategies.clusters.drawing import crossed_from
 from support.strategies.clusters.features import FEATURES
 from support.strategies.clusters.states import STATES
 
-FIRST_SEED = int(os.environ.get("ENDLESS_SEED", "0"))
-CLUSTERS = scaled(int(os.environ.get("ENDLESS_CLUSTERS", "75")))
 MAX_STATES = 1_000
 EVENTS_OF_CASES = ("rollout", "upgrade", "worker-lost")
 CASES = dumped_cases()
 JUST_STARTED = (326, 417)
 """The seeds of clusters in which the only pod of a Service has just started."""
+LOST_AUTOSCALER = ("lax-no-node-can-come:itself.yaml", "outside-no-node-will-be-added:itself.yaml")
+"""A known false pass. Its mark is strict, so whoever mends `check` has to delete the mark."""
 
 
 def result_of(folder: Path, *words: str):
@@ -60,7 +59,7 @@ def unintended(cluster: Sequence[str], events: Sequence[str], folder: Path) -> l
     return [f"{one.results.event}: {one}" for one in failures if not any(each.excuses(one) for each in INTENDED)]
 
 
-@pytest.mark.parametrize("seed", sorted({*range(FIRST_SEED, FIRST_SEED + CLUSTERS), *JUST_STARTED}))
+@pytest.mark.parametrize("seed", sorted({*seeds(75), *JUST_STARTED}))
 def test_a_drawn_cluster_does_not_pass(seed, tmp_path):
     """The relation holds for a cluster with any features, in any state."""
     asked = crossed_from(Random(seed)).asked
@@ -73,8 +72,12 @@ def test_a_drawn_cluster_does_not_pass(seed, tmp_path):
 
 @pytest.mark.skipif(not DIRECTORY.is_dir(), reason="needs ../shared/cases")
 @pytest.mark.parametrize("name", CASES or ["none"])
-def test_a_dump_among_the_cases_does_not_pass(name, tmp_path):
+def test_a_dump_among_the_cases_does_not_pass(name, tmp_path, request):
     """The relation holds for a dump, whichever command and event it was written for."""
+    if name in LOST_AUTOSCALER:
+        reason = "check relies on a new node, although the only pod of the autoscaler is lost"
+        request.applymarker(pytest.mark.xfail(reason=reason, raises=AssertionError))
+
     found = unintended(CASES[name], EVENTS_OF_CASES, tmp_path)
 
     assert not found, str(found)

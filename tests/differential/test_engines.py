@@ -8,7 +8,7 @@ from typing import Any
 import attrs
 import pytest
 from hypothesis import Phase, given
-from support.harness.effort import repeated, scaled
+from support.harness.effort import fixed, for_drawn, minimum, scaled
 from support.strategies.table_systems import properties_of, tables
 from support.strategies.table_systems import system_of as system_of_table
 from support.strategies.world_properties import PROPERTIES
@@ -128,33 +128,30 @@ def test_worlds():
     """All engines agree on systems that use the whole language, with every kind of answer among them."""
     seen: Counter[object] = Counter()
 
-    @repeated(200)
-    @given(worlds(PROPERTIES))
+    @for_drawn(200, worlds(PROPERTIES))
     def compare(plan):
         agree(system_of(plan), seen)
 
     compare()
-    assert {what: seen[what] for what in SOMETIMES if seen[what] < 2} == {}
+    assert {what: seen[what] for what in SOMETIMES if seen[what] < minimum(2)} == {}
 
 
 def test_tables():
     """All engines agree on systems of guarded updates, with and without time."""
     seen: Counter[object] = Counter()
 
-    @repeated(25)
-    @given(tables(timed=True))
+    @for_drawn(25, tables(timed=True))
     def timed(table):
         agree(system_of_table(table, properties_of(table)), seen)
 
-    @repeated(25)
-    @given(tables())
+    @for_drawn(25, tables())
     def untimed(table):
         agree(system_of_table(table, properties_of(table)), seen)
 
     timed()
     untimed()
     assert seen["too large"] < scaled(10)
-    assert seen["some states"] > 2
+    assert seen["some states"] >= minimum(3)
 
 
 def one_read_short(root: Any, reads: Any, row: str, leaf: Any, who: str) -> Any:
@@ -166,7 +163,7 @@ def test_a_wrong_engine_is_found_out(monkeypatch):
     """An engine that forgets one slot that was read gives a different result on some of these systems."""
     monkeypatch.setattr("clusterproof.checker.search.shared.memo.insert", one_read_short)
 
-    @repeated(60, phases=[Phase.generate])
+    @fixed(60, phases=[Phase.generate])
     @given(worlds(PROPERTIES))
     def compare(plan):
         compiled = prepared(system_of(plan))

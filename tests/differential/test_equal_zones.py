@@ -5,9 +5,9 @@ from collections import Counter
 
 import attrs
 import pytest
-from hypothesis import Phase, given, seed
+from hypothesis import Phase
 from hypothesis import strategies as st
-from support.harness.effort import repeated
+from support.harness.effort import for_drawn, minimum
 from support.kubernetes import builder
 from support.kubernetes.recovery import systems_of
 from support.kubernetes.small_clusters import SmallCluster, small, small_clusters
@@ -77,15 +77,13 @@ def test_drawn_clusters_lose_no_placement() -> None:
     """Exchanges restore exactly the omitted placements, and many clusters omit some."""
     counts = Counter()
 
-    @seed(7)
-    @repeated(12, phases=[Phase.generate])
-    @given(clusters_in_zones())
+    @for_drawn(12, clusters_in_zones(), fixed_seed=7, phases=[Phase.generate])
     def run(cluster: SmallCluster) -> None:
         merged, plain = compare(cluster)
         counts.update(reduced=int(merged < plain))
 
     run()
-    assert counts["reduced"] >= 4
+    assert counts["reduced"] >= minimum(4)
 
 
 @pytest.mark.slow

@@ -9,10 +9,10 @@ from typing import Any
 import attrs
 import pytest
 from attrs import frozen
-from hypothesis import HealthCheck, given, seed, settings
+from hypothesis import HealthCheck, given, settings
 from hypothesis import strategies as st
 from planted.systems import outage_with_lost_node, rollout
-from support.harness.effort import scaled
+from support.harness.effort import for_drawn, minimum, scaled
 from support.strategies.table_systems import Alarm, Cell, Cells, Table, properties_of, system_of, tables
 from support.systems.small import at_most_one_thing, box, lease, nobody_notices, shop, two_claims
 
@@ -123,9 +123,13 @@ def test_what_is_there_is_found(timed: bool) -> None:
     """
     there = found = 0
 
-    @seed(1)
-    @settings(NESTED, max_examples=scaled(8), database=None)
-    @given(tables(timed=timed), st.integers(0, 2**32 - 1))
+    @for_drawn(
+        8,
+        tables(timed=timed),
+        st.integers(0, 2**32 - 1),
+        fixed_seed=1,
+        suppress_health_check=NESTED.suppress_health_check,
+    )
     def count(table: Table, number: int) -> None:
         nonlocal there, found
         more_there, more_found = compare(table, number)
@@ -133,7 +137,7 @@ def test_what_is_there_is_found(timed: bool) -> None:
 
     count()
 
-    assert there > 15
+    assert there >= minimum(16)
     assert found >= 0.99 * there
 
 

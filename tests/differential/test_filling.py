@@ -7,7 +7,7 @@ from collections.abc import Mapping, Sequence
 from random import Random
 
 import pytest
-from support.harness.effort import scaled
+from support.harness.effort import seeds
 
 from clusterproof.models.kubernetes.decisions.scheduling import filling
 
@@ -58,7 +58,7 @@ def drawn_packing(chance: Random):
 @pytest.fixture(scope="module")
 def packings():
     """Return drawn packings, each with whether its nodes can be filled."""
-    drawn = (drawn_packing(Random(seed)) for seed in range(scaled(PACKINGS)))
+    drawn = (drawn_packing(Random(seed)) for seed in seeds(PACKINGS))
     return [(each, can_fill(*each)) for each in drawn]
 
 

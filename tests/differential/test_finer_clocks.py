@@ -5,7 +5,7 @@ from typing import Any
 
 import attrs
 import pytest
-from support.harness.effort import scaled
+from support.harness.effort import seeds
 
 from clusterproof import (
     Claims,
@@ -84,7 +84,7 @@ def verdicts(system: System[Any]) -> list[Any]:
 @pytest.mark.usefixtures("pure_functions")
 def test_the_verdicts_are_those_of_ticks(monkeypatch: pytest.MonkeyPatch) -> None:
     """Jumps alone give other verdicts, with one timer and with two."""
-    systems = [random_system(seed) for seed in range(scaled(80))]
+    systems = [random_system(seed) for seed in seeds(80)]
     expected = [verdicts(attrs.evolve(each, timing="ticks")) for each in systems]
 
     assert [seed for seed, each in enumerate(systems) if verdicts(each) != expected[seed]] == []

@@ -7,7 +7,7 @@ from collections.abc import Iterator
 from random import Random
 
 import pytest
-from support.harness.effort import scaled
+from support.harness.effort import seeds
 from support.kubernetes.dumps import Object, condition, container, node, pod, workload
 
 from clusterproof.checker.drill.model.outcome import Placement, Source
@@ -57,7 +57,7 @@ def random_dump(draw: Random) -> list[Object]:
     return [*nodes, *(each for name in "abc" for each in application(draw, name)), *draw.choice([[], [QUOTA]])]
 
 
-@pytest.mark.parametrize("seed", range(scaled(20)))
+@pytest.mark.parametrize("seed", seeds(20))
 def test_second_zero_is_the_dump(seed: int) -> None:
     """Each pod has its name, node and readiness, and each ready one answers behind its Service."""
     dump = random_dump(Random(seed))

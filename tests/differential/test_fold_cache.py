@@ -9,7 +9,7 @@ import random
 from collections.abc import Callable
 
 import pytest
-from support.harness.effort import scaled
+from support.harness.effort import run_seed, scaled
 from support.kubernetes.variety import SYSTEMS
 
 from clusterproof.checker.search.symmetry.declared import sampled_rows
@@ -33,7 +33,7 @@ def test_the_same_is_found(name: str) -> None:
     """In every state, every action reads and does the same, and every property says the same."""
     compiled = Compiled(SYSTEMS.get(name, mini_cluster.system)())
     before = ""
-    for row in sampled_rows(compiled, ROWS, random.Random(0)):
+    for row in sampled_rows(compiled, ROWS, random.Random(run_seed())):
         for instance in compiled.instances:
             compare(compiled, lambda row=row, instance=instance: compiled.evaluate(row, instance))
         for prop in compiled.system.properties:

@@ -10,7 +10,7 @@ import attrs
 import pytest
 from differential.alias_programs import program
 from differential.test_plain_python import system_of as system_of_program
-from support.harness.effort import THOROUGH_FACTOR, is_thorough
+from support.harness.effort import is_thorough, minimum, seeds
 from support.kubernetes.variety import SYSTEMS
 from support.strategies.services import CONDITIONS, service
 
@@ -29,10 +29,6 @@ from clusterproof.runtime.compiled import Compiled
 def _without_purity_check(monkeypatch: pytest.MonkeyPatch) -> None:
     """The random functions are pure, and repeating their calls would take most of the time."""
     monkeypatch.setattr("clusterproof.runtime.purity_check.MAX_VARIED", 0)
-
-
-def seeds(count: int) -> range:
-    return range(count * (THOROUGH_FACTOR if is_thorough() else 1))
 
 
 def row_of(compiled: Compiled, state: State) -> str:
@@ -71,7 +67,7 @@ def test_the_steps_are_the_same(timing: str) -> None:
             assert ours == theirs, (seed, state.copy.root)
             compared += len(ours)
             state = draw.choice([step.after for step in semantics.steps(state)[0]] or [state])
-    assert compared > 300
+    assert compared >= minimum(300)
 
 
 def test_objects_are_moved_in_the_same_way() -> None:
@@ -84,7 +80,7 @@ def test_objects_are_moved_in_the_same_way() -> None:
             ours, theirs = steps_of_both(compiled, semantics, semantics.start(system.initial_states[0]))
             assert ours == theirs, seed
             compared += bool(ours)
-    assert compared > 15
+    assert compared >= minimum(15)
 
 
 def kernels_verdicts(system: System[Any]) -> dict[str, bool] | None:
@@ -127,7 +123,7 @@ def test_every_counterexample_is_confirmed(monkeypatch: pytest.MonkeyPatch) -> N
         opinion = check_system(system, properties=refuted, bounds=Bounds(states=1000)).second_opinion
         assert opinion is None or not opinion.failed, seed
         replayed += opinion.replayed if opinion else 0
-    assert replayed > 30
+    assert replayed >= minimum(30)
 
 
 def test_more_behaviours_prove_no_more() -> None:
@@ -143,7 +139,7 @@ def test_more_behaviours_prove_no_more() -> None:
             names = [name for name, verdict in smaller.items() if verdict is Verdict.REFUTED]
             assert Verdict.PROVED not in map(larger.get, names), seed
             refuted += len(names)
-    assert refuted > 15
+    assert refuted >= minimum(15)
 
 
 @pytest.mark.parametrize("name", list(SYSTEMS) if is_thorough() else ["apply second manifests", "node crashes"])

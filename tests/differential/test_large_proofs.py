@@ -7,7 +7,7 @@ from unittest import mock
 
 import attrs
 import pytest
-from support.harness.effort import scaled
+from support.harness.effort import minimum, seeds
 from support.strategies import reporting_systems, summary_systems
 from support.traps.order_traps import Plant, at_the_hour, dials, no_alarm, plant
 from support.traps.postponed import comparison_traps, late_traps, liveness_traps
@@ -74,7 +74,7 @@ def test_random_systems(systems, orders, monkeypatch):
     """The verdicts are those of all orders, whether the proof or a single order finds the counterexamples."""
     monkeypatch.setattr(single_orders, "ORDERS", orders)
     shortest = Counter()
-    for seed in range(scaled(7)):
+    for seed in seeds(7):
         system = systems.system_of_seed(seed)
         result = check_system(system)
         every = check_system(system, engine="reference", reductions=False)
@@ -82,7 +82,7 @@ def test_random_systems(systems, orders, monkeypatch):
         assert verdicts(result) == verdicts(every), seed
         shortest.update(trace.shortest for trace in result.traces)
 
-    assert shortest[False] >= 4
+    assert shortest[False] >= minimum(4)
 
 
 def test_the_proof_continues_after_the_single_orders():

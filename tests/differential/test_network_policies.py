@@ -12,6 +12,7 @@ from typing import Any
 
 import pytest
 from attrs import evolve
+from support.harness.effort import seeds
 from support.kubernetes.texts import load_document_texts
 
 from clusterproof.models.kubernetes.decisions.network_policy import End, KnownLabels, Truth, connection
@@ -100,7 +101,7 @@ def read(objects: list[Any]) -> tuple[list[Any], dict[str, End]]:
 def test_unknown_labels_never_change_an_answer() -> None:
     """What is decided without the labels of a pod or its namespace also holds with them."""
     seen = set[Truth]()
-    for seed in range(15):
+    for seed in seeds(15):
         policies, ends = read(cluster(seed))
         for (client, server), port in product(permutations(ends.values(), 2), PORTS[2:6]):
             whole = connection(policies, client, server, port).is_allowed
@@ -148,7 +149,7 @@ def test_the_analyzer_allows_the_same_connections(tmp_path: Path) -> None:
     program = shutil.which("nca")
     if program is None:
         pytest.skip("needs nca on the PATH (pipx install network-config-analyzer)")
-    clusters = {tmp_path / f"{seed}.yaml": cluster(seed) for seed in range(40)}
+    clusters = {tmp_path / f"{seed}.yaml": cluster(seed) for seed in seeds(40)}
     for file, objects in clusters.items():
         file.write_text("\n---\n".join(map(json.dumps, objects)))
     command = [Path(program).resolve().with_name("python"), "-c", ANALYZER, json.dumps(PORTS), *clusters]

@@ -6,9 +6,9 @@ import json
 
 import attrs
 import pytest
-from hypothesis import Phase, given, note, seed
+from hypothesis import Phase, note
 from hypothesis import strategies as st
-from support.harness.effort import repeated
+from support.harness.effort import for_drawn
 from support.kubernetes import builder
 from support.kubernetes.builder import ZONE
 from support.kubernetes.tight_clusters import Asked, in_pool, limits_of, rolling, sized, worker
@@ -62,9 +62,7 @@ def test_the_labels_of_preferences_change_no_cell(tmp_path):
     """The cells are those under `own_nodes=off`, with all nodes and labels, and some searches are smaller."""
     verdicts, saved = set(), []
 
-    @seed(0)
-    @repeated(15, phases=[Phase.generate])
-    @given(preferring())
+    @for_drawn(15, preferring(), phases=[Phase.generate])
     def agrees(asked):
         note(str(asked))
         cell, states = asked.cells(tmp_path)["Deployment/web"], states_in(tmp_path)

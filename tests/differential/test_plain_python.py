@@ -14,7 +14,7 @@ from differential.alias_programs import program
 from differential.plain_python import PlainPython, picture
 from hypothesis import HealthCheck, assume, given, settings
 from hypothesis import strategies as st
-from support.harness.effort import scaled
+from support.harness.effort import scaled, seeds
 
 import clusterproof
 from clusterproof import Claims, Component, Map, SetOf, SpecError, System, Table, always, claim, state
@@ -102,13 +102,15 @@ def agrees(source: str) -> bool:
 
 def seeded(count: int) -> list[str]:
     """Some programs with one action."""
-    return [program(random.Random(seed).choice, ACTIONS[:1]) for seed in range(count)]
+    return [program(random.Random(seed).choice, ACTIONS[:1]) for seed in seeds(count)]
 
 
 @pytest.mark.slow
 def test_most_programs_run_and_agree():
     """Errors are the exception: most random programs take the steps that Python takes."""
-    assert sum(map(agrees, seeded(100))) > 80
+    programs = seeded(100)
+
+    assert sum(map(agrees, programs)) > 0.8 * len(programs)
 
 
 @pytest.mark.slow

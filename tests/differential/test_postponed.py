@@ -40,7 +40,7 @@ from differential.postponed_conditions import (
     WRITES,
     Condition,
 )
-from support.harness.effort import scaled
+from support.harness.effort import minimum, seeds
 from support.kubernetes.variety import SYSTEMS
 from support.strategies import phased_systems, reporting_systems, summary_systems
 from support.traps import recomputing_traps
@@ -283,7 +283,7 @@ def test_reports_that_are_written_in_other_steps():
 
 def test_random_comparisons(monkeypatch):
     """What is kept about reports that others write, too, is true in all orders, and may be wrong without COMPARED."""
-    systems = [*map(comparison_traps.system_of_seed, range(scaled(50)))]
+    systems = [*map(comparison_traps.system_of_seed, seeds(50))]
 
     assert [found for system in systems for found in mistakes(system)] == []
     monkeypatch.setattr(*COMPARED)
@@ -336,10 +336,10 @@ def compare(system: System[Any], seen: Counter[str]) -> None:
 def test_random_systems(systems, count, fewer):
     """Whatever is kept for random systems is true in all orders, and many answers need fewer states."""
     seen: Counter[str] = Counter()
-    for seed in range(scaled(count)):
+    for seed in seeds(count):
         compare(systems.system_of_seed(seed), seen)
 
-    assert seen["fewer states"] >= fewer
+    assert seen["fewer states"] >= minimum(fewer)
 
 
 def shown(result: Any) -> dict[str, set[tuple[Any, ...]]]:

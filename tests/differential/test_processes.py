@@ -13,7 +13,7 @@ from typing import TYPE_CHECKING, Any
 import attrs
 import pytest
 from support.harness.cuts import cutting_early
-from support.harness.effort import scaled
+from support.harness.effort import seeds
 from support.systems.processes import module_with
 
 from clusterproof import Bounds, System, process
@@ -183,7 +183,7 @@ def compare_one_run(module: Any, made: Any, draw: random.Random) -> None:
         places[me] = next_label(running[me])
 
 
-@pytest.mark.parametrize("seed", range(scaled(60)))
+@pytest.mark.parametrize("seed", seeds(60))
 def test_steps_are_those_of_the_coroutine(tmp_path: Path, monkeypatch: pytest.MonkeyPatch, seed: int) -> None:
     """Two processes stand at the same labels as their coroutines, wait where these do, and leave the same state."""
     monkeypatch.setattr("clusterproof.runtime.purity_check.MAX_VARIED", 0)  # it would repeat every step
@@ -194,7 +194,7 @@ def test_steps_are_those_of_the_coroutine(tmp_path: Path, monkeypatch: pytest.Mo
         compare_one_run(module, made, random.Random(run))
 
 
-@pytest.mark.parametrize("seed", range(scaled(5)))
+@pytest.mark.parametrize("seed", seeds(5))
 def test_the_engines_find_the_same_states(tmp_path: Path, seed: int) -> None:
     """The learned engine, which cuts the generated functions into statements, counts as the reference engine does."""
     module = Program(seed).module(tmp_path, procedures=seed % 2)

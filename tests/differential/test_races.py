@@ -8,7 +8,7 @@ from typing import Any
 
 import attrs
 import pytest
-from support.harness.effort import scaled
+from support.harness.effort import seeds
 from support.kubernetes.clusters import (
     CPU,
     EARLY,
@@ -164,7 +164,7 @@ def test_nothing_is_proved_if_the_orders_are_too_many(tmp_path: Path, monkeypatc
     assert {each.verdict for each in check_system(system).properties} == {Verdict.UNDETERMINED}
 
 
-@pytest.mark.parametrize("seed", range(scaled(6)))
+@pytest.mark.parametrize("seed", seeds(6))
 def test_random_clusters_have_the_same_states_as_without_reductions(seed: int) -> None:
     """Two workloads with random demands on a small worker begin in the same states, in any order of the documents."""
     chance = random.Random(seed)

@@ -9,7 +9,7 @@ import attrs
 import pytest
 from hypothesis import given
 from hypothesis import strategies as st
-from support.harness.effort import repeated
+from support.harness.effort import for_drawn, minimum, repeated
 from support.kubernetes import builder
 from support.kubernetes.recovery import compared, proof_of, systems_of
 from support.kubernetes.small_clusters import SmallCluster, small, small_clusters
@@ -77,8 +77,7 @@ def test_drawn_clusters_lose_no_resting_state() -> None:
     """The comparison finds no mistake, and most clusters really reach it."""
     counts = Counter()
 
-    @repeated(30)
-    @given(small_clusters(), st.sampled_from(STARTS))
+    @for_drawn(30, small_clusters(), st.sampled_from(STARTS))
     def compare(cluster: SmallCluster, start: str) -> None:
         for system in (each for each in systems_of(cluster, [start]) if each.termination is not None):
             try:
@@ -90,8 +89,8 @@ def test_drawn_clusters_lose_no_resting_state() -> None:
             counts.update(complete=found.is_complete, pairs=found.pairs)
 
     compare()
-    assert counts["complete"] >= 10
-    assert counts["pairs"] >= 100
+    assert counts["complete"] >= minimum(10)
+    assert counts["pairs"] >= minimum(100)
 
 
 @pytest.mark.parametrize(

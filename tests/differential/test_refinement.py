@@ -13,7 +13,7 @@ import pytest
 from hypothesis import given
 from hypothesis import strategies as st
 from support.harness.cuts import cutting_early
-from support.harness.effort import repeated, scaled
+from support.harness.effort import minimum, repeated, seeds
 from support.harness.fair_runs import is_fair
 
 from clusterproof import Component, Property, System, choose, require, state, strong, weak
@@ -123,7 +123,7 @@ def without_images(prop: Property[Any]) -> Property[Any]:
 def test_mapping_once_changes_no_answer() -> None:
     """With mappings that join states or fail, both engines answer as if each property had mapped its states itself."""
     verdicts: Counter[object] = Counter()
-    for seed in range(scaled(30)):
+    for seed in seeds(30):
         draw = random.Random(seed)
         concrete = [[(draw.randrange(6), draw.randrange(6)) for _ in range(4)] for _ in range(3)]
         seen = (0, *(draw.randrange(3) for _ in range(draw.choice([4, 5, 5]))))
@@ -140,7 +140,7 @@ def test_mapping_once_changes_no_answer() -> None:
         assert others == [expected, expected], seed
         verdicts.update(expected)
 
-    assert min(verdicts[each] for each in (Verdict.PROVED, Verdict.REFUTED, Verdict.ERROR)) > 2
+    assert min(verdicts[each] for each in (Verdict.PROVED, Verdict.REFUTED, Verdict.ERROR)) >= minimum(3)
 
 
 @pytest.mark.parametrize("engine", ENGINES)

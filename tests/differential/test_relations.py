@@ -5,8 +5,8 @@ from __future__ import annotations
 import pytest
 from differential import relations
 from differential.relations import Checker
-from hypothesis import Phase, given, note, seed
-from support.harness.effort import repeated, scaled
+from hypothesis import Phase, note
+from support.harness.effort import for_drawn, minimum
 from support.kubernetes import builder
 from support.kubernetes.builder import HOSTNAME, apart, autoscaler, budget, quota, service, with_metadata, workload
 from support.strategies.clusters.drawing import manifests
@@ -45,12 +45,10 @@ def check(tmp_path_factory):
 @pytest.mark.parametrize("name", TRIED)
 def test_a_relation_holds_on_drawn_manifests(check, name):
     """No cluster breaks the relation, and enough of them meet its condition."""
-    relation, clusters, examples, minimum = TRIED[name]
+    relation, clusters, examples, fewest = TRIED[name]
     applied = set()
 
-    @seed(0)
-    @repeated(examples, phases=[Phase.generate])  # a smaller seed gives no smaller cluster
-    @given(clusters)
+    @for_drawn(examples, clusters, phases=[Phase.generate])  # a smaller seed gives no smaller cluster
     def holds(drawn):
         note(str(drawn))
         assert check.table(drawn), check.report(drawn).text
@@ -61,7 +59,7 @@ def test_a_relation_holds_on_drawn_manifests(check, name):
 
     holds()
 
-    assert len(applied) >= scaled(minimum)
+    assert len(applied) >= minimum(fewest)
 
 
 # ---------------------------------------------------------------- planted mistakes

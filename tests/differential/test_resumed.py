@@ -12,10 +12,10 @@ from unittest import mock
 
 import attrs
 import pytest
-from hypothesis import Phase, given
+from hypothesis import Phase
 from hypothesis import strategies as st
 from support.harness.cuts import cutting_early
-from support.harness.effort import only_if_thorough, repeated
+from support.harness.effort import for_drawn, only_if_thorough
 from support.harness.resuming import Death, cut_short, dying, facts
 from support.strategies.hotel_properties import FAIR_TO_IDS, UNFAIR_TO_IDS
 from support.strategies.symmetric_systems import recipes, symmetric_system
@@ -98,8 +98,7 @@ def test_symmetric_systems(declared: bool, seen: Counter[str]) -> None:
     """A check of a symmetric system has the same counts, verdicts and traces, whether it is interrupted or not."""
     properties = st.lists(st.sampled_from(FAIR_TO_IDS + UNFAIR_TO_IDS), min_size=1, max_size=3, unique=True)
 
-    @repeated(6, phases=[Phase.generate])
-    @given(recipes(fair=True, counting=True), properties, LIVES)
+    @for_drawn(6, recipes(fair=True, counting=True), properties, LIVES, phases=[Phase.generate])
     def live(recipe: Any, judged: Any, lives: list[tuple[str, int]]) -> None:
         compare(lambda: symmetric_system(recipe, *judged, declared=declared), lives, seen)
 
@@ -114,8 +113,12 @@ def test_symmetric_systems(declared: bool, seen: Counter[str]) -> None:
 def test_systems_of_cells(timed: bool, seen: Counter[str]) -> None:
     """A check with timers, serial numbers and counts has the same result, whether it is interrupted or not."""
 
-    @repeated(6, phases=[Phase.generate])
-    @given(tables(timed=timed).filter(lambda table: table.cells > 2 and len(table.rules) > 3), LIVES)
+    @for_drawn(
+        6,
+        tables(timed=timed).filter(lambda table: table.cells > 2 and len(table.rules) > 3),
+        LIVES,
+        phases=[Phase.generate],
+    )
     def live(table: Any, lives: list[tuple[str, int]]) -> None:
         compare(lambda: system_of(table, properties_of(table)), lives, seen)
 

@@ -4,7 +4,7 @@ from __future__ import annotations
 
 import pytest
 from differential.test_kernel import kernels_verdicts, verdicts_of
-from support.harness.effort import scaled
+from support.harness.effort import seeds
 from support.systems.retries import random_retries
 
 from clusterproof.checker.explore import explore_system
@@ -18,7 +18,7 @@ def disagreements(engine: str, *more_seeds: int, has_neighbour: bool = False) ->
     """Return the seeds and properties on which an engine differs from the kernel."""
     return [
         (seed, name)
-        for seed in (*range(scaled(10 if has_neighbour else 40)), *more_seeds)
+        for seed in (*seeds(10 if has_neighbour else 40), *more_seeds)
         if (holds := kernels_verdicts(system := random_retries(seed, has_neighbour=has_neighbour))) is not None
         for name, verdict in verdicts_of(system, engine=engine, audit=False).items()
         if (verdict is not Verdict.REFUTED) != holds[name]
@@ -43,7 +43,7 @@ def test_two_rings_have_the_verdicts_of_the_kernel(engine: str) -> None:
 
 def test_walks_refute_what_a_check_refutes() -> None:
     """They neither miss a loop that needs time, nor show one that lets none pass."""
-    for seed in range(scaled(20)):
+    for seed in seeds(20):
         system = random_retries(seed)
         explored = explore_system(system, seed=1, examples=15, steps=30).properties
         refuted = {name for name, verdict in verdicts_of(system, audit=False).items() if verdict is Verdict.REFUTED}

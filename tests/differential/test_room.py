@@ -2,21 +2,17 @@
 
 from __future__ import annotations
 
-import os
 from collections import Counter
 
 import pytest
 from differential.room_comparison import Argument, Comparison
 from differential.whole_cluster import Oracle, Start
-from hypothesis import Phase, given, note, seed
-from support.harness.effort import repeated
+from hypothesis import Phase, note
+from support.harness.effort import for_drawn
 from support.strategies.clusters.drawing import tight_cluster
 from support.strategies.clusters.parts import App, DrawnCluster, Form, Health, Node, Owner
 
 from clusterproof.checker.results.verdict import Verdict
-
-CLUSTERS = int(os.environ.get("ROOM_CLUSTERS", "40"))
-SEED = int(os.environ.get("ROOM_SEED", "0"))
 
 
 @pytest.mark.usefixtures("without_scenarios")
@@ -24,9 +20,7 @@ def test_no_cell_contradicts_the_whole_cluster(tmp_path):
     """Each proof holds from the placements that it claims, each finding is real, and each argument is compared."""
     comparison = Comparison(tmp_path)
 
-    @seed(SEED)
-    @repeated(CLUSTERS, phases=[Phase.generate])  # a smaller seed gives no smaller cluster
-    @given(tight_cluster())
+    @for_drawn(40, tight_cluster(), phases=[Phase.generate])  # a smaller seed gives no smaller cluster
     def agrees(cluster):
         note(str(cluster))
         assert not comparison.wrong_cells(cluster)

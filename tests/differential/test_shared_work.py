@@ -6,8 +6,7 @@ from collections.abc import Sequence
 
 import attrs
 import pytest
-from hypothesis import given
-from support.harness.effort import repeated
+from support.harness.effort import for_drawn, minimum
 from support.kubernetes import builder
 from support.kubernetes.small_clusters import SmallCluster, small, small_clusters
 
@@ -127,15 +126,14 @@ def test_drawn_clusters_get_the_same_results(monkeypatch: pytest.MonkeyPatch) ->
     """Nothing differs, and much is really shared."""
     counts = Counter()
 
-    @repeated(5)
-    @given(small_clusters())
+    @for_drawn(5, small_clusters())
     def compare(cluster: SmallCluster) -> None:
         assert differences_in(searches_of(cluster, FAULTS), monkeypatch, counts) == []
 
     compare()
-    assert counts["actions"] > 1_000
-    assert counts["properties"] > 10
-    assert counts["placements"] > 10
+    assert counts["actions"] >= minimum(1_000)
+    assert counts["properties"] >= minimum(10)
+    assert counts["placements"] >= minimum(10)
 
 
 @pytest.mark.parametrize("cluster", [WEB, DISKS, GUARDED], ids=["a budget", "disks in zones", "a webhook"])

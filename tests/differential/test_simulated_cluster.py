@@ -11,7 +11,7 @@ from typing import Any
 import attrs
 import pytest
 from differential.shadowed_simulator import is_state_of
-from support.harness.effort import scaled
+from support.harness.effort import seeds
 from support.kubernetes import builder
 from support.kubernetes import dependencies as needing
 from support.kubernetes.clusters import CLAIMED, daemon_set, job, manifests, quota, stateful_set
@@ -170,13 +170,10 @@ def compare(seed: int) -> set[str]:
     return taken
 
 
-SEEDS = range(scaled(8))
-
-
 @pytest.mark.slow
 def test_indexes_change_nothing() -> None:
     """Random clusters take the same steps, and have the same outages and rules, with and without the indexes."""
-    taken = set().union(*map(compare, SEEDS))
+    taken = set().union(*map(compare, seeds(8)))
 
     assert {"bind", "report_unschedulable", "nominate", "preempt", "evict", "partition_node"} <= taken
 
@@ -200,7 +197,7 @@ def test_planted_defects_are_caught(defect: str, monkeypatch: pytest.MonkeyPatch
     monkeypatch.setattr(*DEFECTS[defect])
 
     with pytest.raises(AssertionError, match="the indexes change the run"):
-        list(map(compare, SEEDS))
+        list(map(compare, range(8)))
 
 
 @pytest.mark.slow

@@ -6,7 +6,7 @@ import random
 
 import attrs
 import pytest
-from support.harness.effort import scaled
+from support.harness.effort import seeds
 from support.kubernetes.clusters import (
     CLAIMED,
     CPU,
@@ -98,7 +98,7 @@ def random_cluster(chance):
     )
 
 
-@pytest.mark.parametrize("seed", range(scaled(25)))
+@pytest.mark.parametrize("seed", seeds(25))
 def test_random_clusters_have_the_same_placements(seed):
     """With claims, scores and rules between workloads, no state is missing, and none is added."""
     chance = random.Random(seed)
@@ -186,7 +186,7 @@ def test_a_bound_changes_no_number(limit):
     assert some == comparable(deploy(*cluster).initial_states)[: len(some)]
 
 
-@pytest.mark.parametrize("seed", range(scaled(5)))
+@pytest.mark.parametrize("seed", seeds(5))
 def test_drawn_placements_are_possible_and_repeatable(seed):
     """The samples of `explore` and the starts of the audit are among all placements, and the same each time."""
     cluster = random_cluster(random.Random(seed))

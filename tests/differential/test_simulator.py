@@ -12,7 +12,7 @@ from differential.shadowed_simulator import Shadowed
 from differential.test_plain_python import system_of as system_of_program
 from hypothesis import given
 from hypothesis import strategies as st
-from support.harness.effort import repeated, scaled
+from support.harness.effort import minimum, repeated, seeds
 from support.kubernetes.variety import SYSTEMS
 from support.strategies import worlds
 
@@ -44,7 +44,7 @@ def test_random_systems(plan: worlds.Plan, seed: int) -> None:
 def test_parts_of_the_state_are_moved_as_in_python() -> None:
     """Actions that swap, replace and delete records and collections reach the states that the check reaches."""
     compared = 0
-    for seed in range(scaled(80)):
+    for seed in seeds(80):
         system = system_of_program(program(random.Random(seed).choice, ("one",)), ("one",))
         try:
             simulator = Shadowed(system)
@@ -55,7 +55,7 @@ def test_parts_of_the_state_are_moved_as_in_python() -> None:
         assert simulator.do("one") == is_possible, seed
         compared += simulator.compared
 
-    assert compared > 20
+    assert compared >= minimum(20)
 
 
 @pytest.mark.slow

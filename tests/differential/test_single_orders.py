@@ -4,7 +4,7 @@ from __future__ import annotations
 
 import attrs
 import pytest
-from support.harness.effort import scaled
+from support.harness.effort import seeds
 from support.kubernetes.variety import SYSTEMS
 from support.strategies import phased_systems, reporting_systems
 
@@ -38,7 +38,7 @@ def refuted(compiled, property_instances):
 def test_random_systems(systems):
     """What one order refutes is refuted in all orders, and most of what these refute is found in this way."""
     every, some = 0, 0
-    for seed in range(scaled(10)):
+    for seed in seeds(10):
         compiled = Compiled(systems.system_of_seed(seed))
         property_instances = [
             about for prop in compiled.system.properties for about in compiled.property_instances(prop)

@@ -6,7 +6,7 @@ import random
 from typing import Any
 
 import pytest
-from support.harness.effort import scaled
+from support.harness.effort import seeds
 
 import clusterproof
 from clusterproof import Claims, Component, Map, System, Whenever, claim, require, state, strong, weak
@@ -81,10 +81,10 @@ def refuted(result: CheckResult) -> set[tuple[str, str]]:
     return {one.key for one in result.properties if one.verdict is Verdict.REFUTED}
 
 
-def found_and_known(seeds: range, examples: int | None = None) -> tuple[int, int]:
+def found_and_known(chosen: list[int], examples: int | None = None) -> tuple[int, int]:
     """Return the numbers of violations that random runs find, and that exist. Assert that they find no others."""
     found = known = 0
-    for seed in seeds:
+    for seed in chosen:
         whole = refuted(check_system(random_system(seed), audit=False))
         sample = refuted(explore_system(random_system(seed), seed=seed, examples=examples))
         assert sample <= whole
@@ -95,7 +95,7 @@ def found_and_known(seeds: range, examples: int | None = None) -> tuple[int, int
 
 def test_nine_of_ten_violations_are_found(monkeypatch: pytest.MonkeyPatch) -> None:
     """The fair ends of the walks alone find far fewer."""
-    found, known = found_and_known(range(scaled(4)))
+    found, known = found_and_known(seeds(4))
     monkeypatch.setattr(StarvationSearch, "after", lambda *_: [])
 
-    assert found >= 0.9 * known > found_and_known(range(scaled(4)))[0]
+    assert found >= 0.9 * known > found_and_known(seeds(4))[0]

@@ -9,9 +9,8 @@ from typing import Any
 
 import attrs
 import pytest
-from hypothesis import given
 from hypothesis import strategies as st
-from support.harness.effort import repeated
+from support.harness.effort import for_drawn, minimum
 from support.kubernetes.clusters import WORKER, deployment, small_system
 from support.strategies.hotel_properties import FAIR_TO_IDS, UNFAIR_TO_IDS, goes_on
 from support.strategies.symmetric_systems import UNFAIRLY_COUNTING, Recipe, recipes, symmetric_system
@@ -139,8 +138,7 @@ def test_random_hotels(declared):
     """Both engines agree on properties of every kind: about all ids, about one id, and about pairs."""
     seen: Counter[object] = Counter()
 
-    @repeated(60 if declared else 15)
-    @given(recipes(fair=True, roomy=True), st.integers(0, 2**32))
+    @for_drawn(60 if declared else 15, recipes(fair=True, roomy=True), st.integers(0, 2**32))
     def compare(recipe, seed):
         properties = random.Random(seed).sample(FAIR_TO_IDS, 8)  # evenly, so that few examples have every kind
         system = symmetric_system(recipe, *sorted(properties, key=lambda p: p.name), declared=declared)
@@ -148,7 +146,7 @@ def test_random_hotels(declared):
 
     compare()
     agree(symmetric_system(TAKING_TURNS, *FAIR_TO_IDS, declared=declared), seen)
-    assert seen["merged"] > 2
+    assert seen["merged"] >= minimum(3)
     assert seen["silent"] < seen["always", "PROVED"] / 20
     if declared:
         assert {(k, v): seen[k, v] for k in KINDS for v in ("PROVED", "REFUTED") if not seen[k, v]} == {}
@@ -158,26 +156,26 @@ def test_random_worlds():
     """Both engines agree on systems with time, faults, serial numbers, and a pool whose ids are merged."""
     seen: Counter[object] = Counter()
 
-    @repeated(80)
-    @given(worlds(PROPERTIES))
+    @for_drawn(80, worlds(PROPERTIES))
     def compare(plan):
         agree(system_of(plan), seen)
 
     compare()
-    assert seen["merged"] > 2
+    assert seen["merged"] >= minimum(3)
 
 
 def test_properties_that_tell_ids_apart():
     """Both engines agree on a property that names or compares ids, because its states are not merged by these ids."""
     seen: Counter[object] = Counter()
 
-    @repeated(35)
-    @given(recipes(fair=True, roomy=True), st.sampled_from(UNFAIR_TO_IDS), st.sampled_from(FAIR_TO_IDS), st.booleans())
+    @for_drawn(
+        35, recipes(fair=True, roomy=True), st.sampled_from(UNFAIR_TO_IDS), st.sampled_from(FAIR_TO_IDS), st.booleans()
+    )
     def compare(recipe, unfair, fair, declared):
         agree(symmetric_system(recipe, unfair, fair, declared=declared), seen)
 
     compare()
-    assert seen["explored again"] > 4
+    assert seen["explored again"] >= minimum(5)
 
 
 def agree_or_refuse(system: System[Any], seen: Counter[object], *, declared: bool) -> None:
@@ -195,13 +193,12 @@ def test_actions_that_tell_ids_apart():
     """
     seen: Counter[object] = Counter()
 
-    @repeated(45)
-    @given(recipes(fair=True, unfair_rules=True, roomy=True), st.sampled_from(FAIR_TO_IDS), st.booleans())
+    @for_drawn(45, recipes(fair=True, unfair_rules=True, roomy=True), st.sampled_from(FAIR_TO_IDS), st.booleans())
     def compare(recipe, judged, declared):
         agree_or_refuse(symmetric_system(recipe, judged, declared=declared), seen, declared=declared)
 
     compare()
-    assert seen["an error"] > 4
+    assert seen["an error"] >= minimum(5)
     assert not seen["another error"]
 
 
@@ -212,19 +209,17 @@ def test_hotels_that_count():
     """
     seen: Counter[object] = Counter()
 
-    @repeated(15)
-    @given(recipes(fair=True, roomy=True, counting=True), st.sampled_from(FAIR_TO_IDS), st.booleans())
+    @for_drawn(15, recipes(fair=True, roomy=True, counting=True), st.sampled_from(FAIR_TO_IDS), st.booleans())
     def compare(recipe, judged, declared):
         agree(symmetric_system(recipe, judged, declared=declared), seen)
 
-    @repeated(35)
-    @given(recipes(unfair_rules=True, roomy=True, counting=True), st.sampled_from(FAIR_TO_IDS), st.booleans())
+    @for_drawn(35, recipes(unfair_rules=True, roomy=True, counting=True), st.sampled_from(FAIR_TO_IDS), st.booleans())
     def compare_unfair(recipe, judged, declared):
         agree_or_refuse(symmetric_system(recipe, judged, declared=declared), seen, declared=declared)
 
     compare()
     compare_unfair()
-    assert seen["merged"] > 2
+    assert seen["merged"] >= minimum(3)
     assert seen["an error"] > 0
     assert not seen["another error"]
 

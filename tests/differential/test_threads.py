@@ -13,9 +13,8 @@ from differential.random_searches import (
     count_kinds,
     differences,
 )
-from hypothesis import given
 from hypothesis import strategies as st
-from support.harness.effort import repeated
+from support.harness.effort import for_drawn, minimum
 from support.harness.threaded_searches import found, threads_for_everything
 from support.strategies.table_systems import properties_of, system_of, tables
 from support.systems.builtin import example
@@ -48,14 +47,14 @@ def test_worlds() -> None:
     """Random systems that use the whole language are searched equally by 1, 2, 7 and 16 threads."""
     seen = compare_worlds(compare, examples=25, workers=THREADS)
 
-    assert min(seen[what] for what in ("compared", "edges", "bound")) >= 2, seen
+    assert min(seen[what] for what in ("compared", "edges", "bound")) >= minimum(2), seen
 
 
 def test_symmetric_systems() -> None:
     """Searches that merge states are done equally by 1, 2, 7 and 16 threads."""
     seen = compare_symmetric_systems(compare, examples=25, workers=THREADS)
 
-    assert min(seen[what] for what in ("compared", "edges", "bound", "merged")) >= 2, seen
+    assert min(seen[what] for what in ("compared", "edges", "bound", "merged")) >= minimum(2), seen
 
 
 @pytest.mark.parametrize(
@@ -76,10 +75,9 @@ def test_tables() -> None:
     seen = Seen()
     large = tables(timed=True).filter(lambda table: table.cells > 2 and len(table.rules) > 3)
 
-    @repeated(20)
-    @given(large, st.sampled_from(THREADS), st.sampled_from([64, 128]))
+    @for_drawn(20, large, st.sampled_from(THREADS), st.sampled_from([64, 128]))
     def each(table: Any, workers: int, bits: int) -> None:
         compare(system_of(table, properties_of(table)), workers, bits, seen)
 
     each()
-    assert min(seen[what] for what in ("compared", "edges", "bound")) >= 2, seen
+    assert min(seen[what] for what in ("compared", "edges", "bound")) >= minimum(2), seen

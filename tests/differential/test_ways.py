@@ -4,9 +4,8 @@ from collections import Counter
 from contextlib import suppress
 
 import pytest
-from hypothesis import given
 from hypothesis import strategies as st
-from support.harness.effort import repeated
+from support.harness.effort import for_drawn, minimum
 from support.kubernetes.recovery import proof_of, systems_of
 from support.kubernetes.small_clusters import SmallCluster, small, small_clusters
 
@@ -99,15 +98,14 @@ def test_drawn_clusters_lose_nothing() -> None:
     """Both searches find the same, and ways save states."""
     counts = Counter()
 
-    @repeated(8)
-    @given(small_clusters(), st.sampled_from(STARTS), st.sampled_from([Delay.NONE, Delay.NONE, Delay.BINDINGS]))
+    @for_drawn(8, small_clusters(), st.sampled_from(STARTS), st.sampled_from([Delay.NONE, Delay.NONE, Delay.BINDINGS]))
     def compare(cluster: SmallCluster, start: str, delays: Delay) -> None:
         for system in (each for each in systems_of(cluster, [start]) if each.termination is not None):
             with suppress(DeclinedError):
                 assert differences(with_delays(system, delays), counts) == []
 
     compare()
-    assert counts["searches"] >= 4
+    assert counts["searches"] >= minimum(4)
     assert counts["after"] < 0.8 * counts["before"]
 
 

@@ -15,7 +15,7 @@ from random import Random
 
 import pytest
 from observed.control_plane import ControlPlane, missing_programs
-from support.harness.effort import scaled
+from support.harness.effort import seeds
 from support.kubernetes.dumps import Object, budget, changed, drill, drill_with, node, pod, workload
 
 pytestmark = pytest.mark.slow
@@ -81,7 +81,7 @@ def server(tmp_path_factory: pytest.TempPathFactory) -> Iterator[ControlPlane]:
         started.start_api_server()
         for name in ("n1", "n2", "n3"):
             started.create(changed(node(name), "status", allocatable={"pods": "5000"}))
-        for number in range(scaled(STATES)):
+        for number in seeds(STATES):
             create_state(started, f"state-{number}", Random(f"{SEED}/{number}"))
         count_the_pods(started)
         yield started

@@ -10,7 +10,7 @@ from functools import cache
 
 import attrs
 import pytest
-from support.harness.effort import scaled
+from support.harness.effort import seeds
 from support.kubernetes import variety
 from support.kubernetes.clusters import deployment, pod, small_system
 
@@ -27,7 +27,7 @@ from clusterproof.models.kubernetes.state.names import NodeId
 from clusterproof.properties.catalogue import CATALOGUE
 from clusterproof.runtime.compiled import Compiled
 
-RUNS, STEPS = scaled(3), 120
+RUNS, STEPS = 3, 120
 
 
 def larger(*documents, workers=1, **options):
@@ -48,8 +48,7 @@ def renamers_of(compiled):
 
 def random_steps(compiled):
     """Yield the steps of some random runs, each with the row before it."""
-    chance = random.Random(0)
-    for _ in range(RUNS):
+    for chance in map(random.Random, seeds(RUNS)):
         row = chance.choice(compiled.initial_rows())
         for _ in range(STEPS):
             if steps := compiled.steps(row).steps:

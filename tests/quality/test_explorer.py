@@ -10,7 +10,7 @@ import attrs
 import pytest
 from planted import DEFECTS
 from planted.defect import Defect
-from support.harness.effort import scaled
+from support.harness.effort import seeds
 from support.systems.deep_bugs import charges_are_never_taken_back, journal, lock, nobody_pays_twice, noisy_lock
 from support.systems.deep_moments import feud, overflow, relay_race
 
@@ -46,7 +46,7 @@ SHORTEST: dict[Make, int] = {
 """The length of the shortest counterexample, without steps of the clock."""
 
 
-@pytest.mark.parametrize("seed", range(scaled(2)))
+@pytest.mark.parametrize("seed", seeds(2))
 @pytest.mark.parametrize("make", SHORTEST, ids=lambda make: make.__name__)
 def test_deep_bugs_are_found_and_shrunk(make: Make, seed: int) -> None:
     """A bug that needs a dozen specific steps is found within 30 s with any seed,
@@ -77,7 +77,7 @@ def test_planted_defects_are_found(defect: Defect) -> None:
     """A violation caused by a defect in the Kubernetes model is found within 20 s, with any seed."""
     planted = defect.planted()
     system = attrs.evolve(planted, properties=[p for p in planted.properties if p.function.__name__ in defect.red])
-    for seed in range(scaled(1)):
+    for seed in seeds(1):
         result = explore_system(system, seed=seed, bounds=Bounds(seconds=20), stop_at_first=True)
 
         assert Verdict.REFUTED in {one.verdict for one in result.properties}, seed

@@ -14,8 +14,7 @@ from functools import partial
 from typing import Any, Literal, NewType
 
 import pytest
-from hypothesis import given
-from support.harness.effort import repeated
+from support.harness.effort import for_drawn
 from support.strategies.worlds import CELLS, TOP, World, system_of, worlds
 
 from clusterproof import (
@@ -364,8 +363,7 @@ def test_contradictions_are_not_both_proved(name: str):
     """8: a claim and its opposite are never both proved, and of a claim and its counterexample exactly one is."""
     met: set[tuple[str, Verdict | None]] = set()
 
-    @repeated(40)
-    @given(worlds())
+    @for_drawn(40, worlds())
     def ask(plan: Any) -> None:
         system = system_of(plan)
         system.properties = CONTRADICTIONS

@@ -10,9 +10,9 @@ from pathlib import Path
 from xml.etree import ElementTree as ET
 
 import pytest
-from hypothesis import example, given, settings
+from hypothesis import example, given, seed
 from hypothesis import strategies as st
-from support.harness.effort import scaled
+from support.harness.effort import repeated, run_seed
 from support.kubernetes.builder import apart, as_text, budget, claim, mounts, node, thing, webhook, workload
 
 from clusterproof.checker.cli import main
@@ -121,7 +121,8 @@ def test_every_output_agrees_with_the_table(run, table, pytester, monkeypatch):
     entries = st.sampled_from([*map("".join, product(("a:", "b:", ""), (*BROKEN, *BROKEN.values())))])
     command = "check --event upgrade --event worker-lost"
 
-    @settings(max_examples=scaled(6), deadline=None)
+    @seed(run_seed())
+    @repeated(6)
     @given(tables, tables, st.lists(entries, max_size=2), st.booleans())
     @example(dict.fromkeys(CELLS, "PROVED") | {CELLS[0]: "REFUTED"}, dict.fromkeys(CELLS, "REFUTED"), [], True)
     def agrees(old, new, accept, is_released):

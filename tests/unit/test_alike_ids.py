@@ -7,7 +7,7 @@ from collections import Counter
 from typing import Any, NewType
 
 import pytest
-from support.harness.effort import scaled
+from support.harness.effort import seeds
 
 from clusterproof import (
     Bounds,
@@ -291,9 +291,9 @@ def fleet(chance: random.Random) -> System[Fleet]:
 @pytest.mark.usefixtures("pure_functions")
 def test_random_fleets():
     """Answers are the same with and without merging, also if ids that are called alike are not."""
-    chance, seen, examples = random.Random(2), Counter[object](), scaled(40)
-    for _ in range(examples):
-        system = fleet(chance)
+    seen = Counter[object]()
+    for seed in seeds(40):
+        system = fleet(random.Random(seed))
         expected = answers(system, engine="reference", symmetry=False, bounds=Bounds(states=400))
         if (Verdict.UNDETERMINED, 0) in expected.values():
             seen["too large"] += 1
@@ -301,7 +301,7 @@ def test_random_fleets():
         found = answers(system, engine="learned", symmetry=True)
         assert found == expected
         seen["compared"] += 1
-    assert seen["compared"] > examples / 2
+    assert seen["compared"] > seen.total() / 2
 
 
 @pytest.mark.parametrize(

@@ -6,8 +6,7 @@ from collections import Counter
 from typing import Any
 
 import pytest
-from hypothesis import given
-from support.harness.effort import repeated
+from support.harness.effort import for_drawn, minimum
 from unit.crews import (
     HAND_OVER,
     Member,
@@ -117,10 +116,9 @@ def test_random_crews():
     """Answers about one id, two ids or all of them are those of a search that merges nothing."""
     seen: Counter[object] = Counter()
 
-    @repeated(12)
-    @given(voyages())
+    @for_drawn(12, voyages())
     def compare(voyage: Any) -> None:
         agree(system_of(voyage), seen)
 
     compare()
-    assert seen["merged"] > 4
+    assert seen["merged"] >= minimum(5)

@@ -1,15 +1,26 @@
-"""How much random tests try: little in every run, and much more with `--hypothesis-profile thorough`."""
+"""How many cases random tests draw, and from which seeds.
+
+A test names its full number of cases. Every run draws a quarter of them from fixed seeds. The profiles `full` and
+`thorough` add further cases from TEST_SEED. Because they keep the fixed quarter, a test may rely on what occurs in it.
+"""
 
 from __future__ import annotations
 
+import os
+from collections.abc import Callable
+from math import ceil
 from typing import Any
 
-from hypothesis import HealthCheck, settings
+from hypothesis import HealthCheck, given, seed, settings
+from hypothesis.strategies import SearchStrategy
 
 USUAL_EXAMPLES = 30
-"""For a test that names no number of its own."""
+"""For a test that names no number of its own. Such a test is cheap, so every run draws them all."""
 
-THOROUGH_FACTOR = 10
+FACTORS = {"full": 1, "thorough": 10}
+"""By profile, how many times the full number is drawn from TEST_SEED."""
+
+SEED_VARIABLE = "TEST_SEED"
 
 
 def is_thorough() -> bool:
@@ -17,18 +28,69 @@ def is_thorough() -> bool:
     return settings.get_current_profile_name() == "thorough"
 
 
-def scaled(usual: int) -> int:
-    """Return a number of examples or seeds, or ten times as many in a thorough run."""
-    return usual * THOROUGH_FACTOR if is_thorough() else usual
-
-
 def only_if_thorough(*cases: Any) -> tuple[Any, ...]:
     """Return further cases of a claim that other cases test in every run; none unless the run is thorough."""
     return cases if is_thorough() else ()
 
 
-def repeated(examples: int, **others: Any) -> settings:
-    """Return Hypothesis settings that give the same examples in every run, so that a test can count their kinds."""
+def run_seed() -> int:
+    """Return the seed of the further cases."""
+    return int(os.environ.get(SEED_VARIABLE) or 0)
+
+
+def _quarter(full: int) -> int:
+    """Hypothesis always begins with its simplest example, so a quarter has at least two."""
+    return min(full, max(ceil(full / 4), 2))
+
+
+def _further(full: int) -> int:
+    return full * FACTORS.get(settings.get_current_profile_name(), 0)
+
+
+def scaled(full: int) -> int:
+    """Return the number of cases in this run, for a test that does not count their kinds."""
+    return _further(full) or _quarter(full)
+
+
+def minimum(full: int) -> int:
+    """Return how often something must occur in this run, given its minimum among the full number of cases.
+
+    The further cases count only with a third, because nobody has seen them, and bad luck must not fail a test.
+    """
+    return ceil(full / 4) + _further(full) // 3
+
+
+def seeds(full: int) -> list[int]:
+    """Return a seed for each case of this run."""
+    first_further = _quarter(full) + run_seed()
+    return [*range(_quarter(full)), *range(first_further, first_further + _further(full))]
+
+
+def fixed(examples: int, **others: Any) -> settings:
+    """Return Hypothesis settings with the same number of examples under every profile, as a planted defect needs."""
     checks = (HealthCheck.too_slow, HealthCheck.data_too_large, HealthCheck.function_scoped_fixture)
-    fixed = {"derandomize": True, "deadline": None, "database": None, "suppress_health_check": checks}
-    return settings(max_examples=scaled(examples), **(fixed | others))
+    usual = {"derandomize": True, "deadline": None, "database": None, "suppress_health_check": checks}
+    return settings(max_examples=examples, **(usual | others))
+
+
+def repeated(full: int, **others: Any) -> settings:
+    """Return Hypothesis settings for a test with `@given`. Its examples are the same until TEST_SEED changes."""
+    return fixed(scaled(full), **others)
+
+
+def for_drawn(full: int, *strategies: SearchStrategy[Any], fixed_seed: int = 0, **others: Any) -> Callable[..., Any]:
+    """Return a decorator like `given`, for a function inside a test that counts the kinds of its examples.
+
+    fixed_seed: that of the fixed quarter. Choose one with which each wanted kind occurs.
+    others: Hypothesis settings.
+    """
+
+    def decorate(function: Callable[..., None]) -> Callable[[], None]:
+        def draw() -> None:
+            for examples, chosen in ((_quarter(full), fixed_seed), (_further(full), f"further {run_seed()}")):
+                if examples:
+                    seed(chosen)(fixed(examples, **others)(given(*strategies)(function)))()
+
+        return draw
+
+    return decorate

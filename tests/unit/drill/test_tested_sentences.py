@@ -14,7 +14,7 @@ from typing import Any
 import attrs
 import pytest
 import yaml
-from support.harness.effort import scaled
+from support.harness.effort import seeds
 from support.kubernetes import builder
 from support.kubernetes.builder import NO_PROBE, RECREATE, as_text, node, ports
 
@@ -34,7 +34,7 @@ from clusterproof.models.kubernetes.api.written import is_part_of
 from clusterproof.models.kubernetes.components import faults, kubectl_nodes
 from clusterproof.models.kubernetes.manifests.patches import merged
 
-pytestmark = [pytest.mark.slow, pytest.mark.parametrize("seed", range(scaled(5)))]
+pytestmark = [pytest.mark.slow, pytest.mark.parametrize("seed", seeds(5))]
 
 EVENTS = ("bad-release", "rollout", "upgrade", "worker-lost")
 NODES = [node("a", {"disk": "ssd"}), node("b"), node("c")]
