@@ -8,7 +8,7 @@ import re
 import secrets
 import signal
 from collections.abc import Iterator
-from functools import cache
+from functools import cache, partial
 from pathlib import Path
 
 import pytest
@@ -17,6 +17,7 @@ from hypothesis.internal.conjecture import providers
 from hypothesis.strategies import none
 from support.harness.checkout import Checkout
 from support.harness.effort import FACTORS, SEED_VARIABLE, USUAL_EXAMPLES, is_thorough, run_seed
+from support.harness.frame_stack import call_in_a_large_block
 
 # Runs on a developer's machine try new examples each time; runs on a CI server repeat the same ones, however slow the
 # machine is. support/harness/effort.py explains the other profiles.
@@ -34,7 +35,8 @@ providers.is_local_module_file = lambda _: False
 signal.signal(signal.SIGINT, signal.default_int_handler)
 
 # With Python's default of 700, the garbage collector takes much of the time of tests that keep many small objects.
-gc.set_threshold(50_000)
+GC_THRESHOLDS = (1_000_000, 10, 10)
+gc.set_threshold(*GC_THRESHOLDS)
 
 SLOW = {"differential", "quality"}
 """Directories with slow tests, which compare engines or search for planted bugs."""
@@ -106,6 +108,12 @@ def pytest_collection_finish() -> None:
     gc.freeze()
 
 
+def pytest_runtest_setup(item: pytest.Item) -> None:
+    """Spare the test two costs of Python itself."""
+    item.runtest = partial(call_in_a_large_block, item.runtest)
+    gc.set_threshold(*GC_THRESHOLDS)  # an earlier command may have set its own
+
+
 @pytest.fixture(autouse=True)
 def _short_audit(request: pytest.FixtureRequest) -> Iterator[None]:
     """End the audit after its first run, and ask no kernel: both take longer than the small checks of tests."""
@@ -119,6 +127,12 @@ def _short_audit(request: pytest.FixtureRequest) -> Iterator[None]:
         if not request.path.name.startswith("test_kernel") and not is_thorough():
             patch.setattr("clusterproof.checker.check.complete.needs_kernel", lambda *_: False)
         yield
+
+
+@pytest.fixture
+def in_empty_folder(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> None:
+    """Make the test's own temporary folder the current one."""
+    monkeypatch.chdir(tmp_path)
 
 
 @pytest.fixture

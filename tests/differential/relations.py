@@ -6,23 +6,20 @@ Each returns the cells that break it, or None if it says nothing about these man
 from __future__ import annotations
 
 import copy
-import io
 import json
 import re
 from collections import Counter
 from collections.abc import Iterator, Sequence
-from contextlib import redirect_stderr, redirect_stdout
 from hashlib import sha256
 from pathlib import Path
 from random import Random
 
 from attrs import Factory, define, frozen
 from differential.written_cluster import refutations
+from support.harness.commands import run_command
 from support.kubernetes import builder
 from support.kubernetes.builder import Object, as_text, with_metadata
 from support.strategies.clusters.parts import Drawn, in_namespace
-
-from clusterproof.checker.cli import main
 
 MAX_STATES = 2_000
 WORKLOADS = ("Deployment", "StatefulSet", "DaemonSet")
@@ -71,14 +68,11 @@ class Checker:
         return self.report(Drawn(drawn.event, objects or drawn.objects), *options).table
 
     def _run(self, words: Sequence[str]) -> Report:
-        result, text = self.folder / "result.json", io.StringIO()
-        result.unlink(missing_ok=True)
         bounds = f"--bound=states={MAX_STATES}", "--bound=seconds=1000000"
-        with redirect_stdout(text), redirect_stderr(text):
-            code = main([*words, *bounds, "--cores=1", "--try-fixes=off", f"--json={result}"])
-        assert code in (0, 1, 2, 3), text.getvalue()
-        cells = json.loads(result.read_text()).get("cells", []) if result.exists() else []
-        return Report({each["workload"]: _word(each) for each in cells}, text.getvalue())
+        ran = run_command(*words, *bounds, "--cores=1", "--try-fixes=off", f"--json={self.folder / 'result.json'}")
+        assert ran.code in (0, 1, 2, 3)
+        cells = ran.data.get("cells", []) if ran.json_text else []
+        return Report({each["workload"]: _word(each) for each in cells}, ran.out + ran.err)
 
 
 def _word(cell: Object) -> str:

@@ -12,8 +12,9 @@ from pathlib import Path
 import pytest
 from attrs import Factory, define
 from differential.whole_cluster import Oracle, Start
+from support.harness.commands import run_command
 from support.kubernetes.builder import Object
-from support.kubernetes.tight_clusters import command, limits_of
+from support.kubernetes.tight_clusters import limits_of
 from support.strategies.clusters.parts import DrawnCluster, Owner
 
 from clusterproof.checker.recovery.room import bound, whole_cluster
@@ -130,7 +131,7 @@ class Comparison:
         files = sorted(traces.glob("*.json"))
         assert files or all(each["verdict"] != "REFUTED" for each in cells.values())
         for file in files:
-            code, text = command("replay", str(file))
+            code, text = run_command("replay", str(file))
             assert code == 0, text
             self.replayed += 1
 

@@ -6,17 +6,16 @@ real placement cannot say yes to it, but their failures count.
 
 from __future__ import annotations
 
-import io
 import json
 import random
 import re
 from collections.abc import Sequence
-from contextlib import redirect_stdout
 from enum import Enum, auto
 from pathlib import Path
 from typing import Any
 
 import pytest
+from support.harness.commands import Ran, run_command
 from support.harness.effort import seeds
 from support.kubernetes.builder import (
     NO_PROBE,
@@ -55,14 +54,13 @@ from support.kubernetes.builder import (
 from support.kubernetes.drills import drill_cells
 from support.kubernetes.texts import load_document_texts
 
-from clusterproof.checker.cli import main
 from clusterproof.checker.inputs.clusters.facts.argo_rollouts import ROLLOUTS
 from clusterproof.checker.inputs.clusters.facts.dependencies.discovery import find_dependencies
 from clusterproof.checker.inputs.clusters.facts.finding import facts_in
 from clusterproof.checker.inputs.clusters.facts.record import FactKind
 from clusterproof.checker.inputs.targets.request import Request
 
-pytestmark = pytest.mark.slow
+pytestmark = [pytest.mark.slow, pytest.mark.usefixtures("in_empty_folder")]
 
 Objects = Sequence[Object | str]
 """The first is the workload `web`."""
@@ -132,20 +130,15 @@ EXAMPLES: dict[FactKind, tuple[str, Objects, Answer]] = {
 """For each kind, an event for which it matters, manifests, and the answer of `check`."""
 
 
-@pytest.fixture(autouse=True)
-def _empty_folder(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> None:
-    monkeypatch.chdir(tmp_path)
-
-
-def run(command: str, objects: Objects, keys: Object) -> tuple[Any, str]:
-    """Return the JSON and the screen of a command. keys: those of its check file."""
+def run(command: str, objects: Objects, keys: Object) -> Ran:
+    """Run a command on a check file with these further keys."""
     Path("app.yaml").write_text(as_text(*objects))
     Path("nodes.yaml").write_text(as_text(*NODES))
     Path("check.yaml").write_text(json.dumps({"manifests": ["app.yaml"], "nodes": "nodes.yaml", **keys}))
     name, *options = command.split()
-    with redirect_stdout(io.StringIO()) as screen:
-        assert main([name, "check.yaml", *options, "--cores=1", "--json=out.json"]) in (0, 1, 3)
-    return json.loads(Path("out.json").read_text()), " ".join(screen.getvalue().split())
+    ran = run_command(name, "check.yaml", *options, "--cores=1", "--json=out.json")
+    assert ran.code in (0, 1, 3)
+    return ran
 
 
 def searched(command: str, objects: Objects, event: str) -> Answer:
@@ -158,7 +151,7 @@ def searched(command: str, objects: Objects, event: str) -> Answer:
         "actions": actions.get(event, []),
         "properties": ["service-available", *ends.get(event, [])],
     }
-    data, _ = run(f"{command} --try-fixes=off", objects, keys)
+    data = run(f"{command} --try-fixes=off", objects, keys).data
     own = [each for each in data["properties"] if not each["object"].endswith("/cart")]
     verdicts = {each["verdict"] for each in own}
     if verdicts == {"PROVED"}:
@@ -170,7 +163,7 @@ def searched(command: str, objects: Objects, event: str) -> Answer:
 
 def recovered(objects: Objects, event: str) -> Answer:
     """Return the answer of `check --event`, which asks only whether the event ends well."""
-    data, _ = run(f"check --event={event} --try-fixes=off", objects, {})
+    data = run(f"check --event={event} --try-fixes=off", objects, {}).data
     if data["exit_code"]:
         return Answer.STUCK if data["exit_code"] == 1 else Answer.NONE
     return Answer.LIMITED if any("limits" in each for each in data["properties"]) else Answer.YES
@@ -204,17 +197,17 @@ def drained(objects: Objects) -> Answer:
     owned = (
         with_metadata(each, labels={"app": "web", "pod-template-hash": "abc"}, ownerReferences=owners) for each in pods
     )
-    data, _ = run("drill --drain=n1", [*objects, *owned], {})
+    data = run("drill --drain=n1", [*objects, *owned], {}).data
     return Answer.STUCK if data["exit_code"] == 1 else Answer.NONE
 
 
 def overlapped(objects: Objects) -> Answer:
     """Return the answer of `explore --overlaps`. What survives every pair of events survives each one."""
     options = "--try-fixes=off --examples=1 --seed=1 --database=none --bound seconds=600"
-    data, screen = run(f"explore --overlaps {options}", objects, {})
-    if not re.search(r"(?i)survived:? (Service/)?web", screen):
+    ran = run(f"explore --overlaps {options}", objects, {})
+    if not re.search(r"(?i)survived:? (Service/)?web", ran.screen):
         return Answer.NONE
-    return Answer.LIMITED if data["overlaps"].get("limits") else Answer.YES
+    return Answer.LIMITED if ran.data["overlaps"].get("limits") else Answer.YES
 
 
 def agreeing_answers(objects: Objects, event: str) -> dict[str, Answer]:
@@ -290,7 +283,7 @@ def test_every_screen_names_what_is_not_simulated(command: str) -> None:
     if command.startswith("explore"):
         command += " --examples=1 --seed=1 --database=none --try-fixes=off"
 
-    _, screen = run(command, objects, {})
+    screen = run(command, objects, {}).screen
 
     assert ("Keycloak" in screen, "attached volumes" in screen) == (True, True), screen
 
@@ -305,7 +298,7 @@ def test_a_policy_on_evictions_limits_a_drain(resource: str, is_named: bool) -> 
     binding = thing("ValidatingAdmissionPolicyBinding", "freeze", version, spec=bound)
 
     for command in ("check", "drill"):
-        _, screen = run(f"{command} --event=upgrade", [web(), service(), budget(), policy, binding], {})
+        screen = run(f"{command} --event=upgrade", [web(), service(), budget(), policy, binding], {}).screen
         assert ("freeze is assumed to allow evictions" in screen) == is_named, screen
 
 
@@ -329,7 +322,9 @@ def test_a_drain_invents_no_pod_of_a_job() -> None:
 
 def test_a_check_keeps_a_ban_beside_an_unknown_name() -> None:
     """The other name is that of an operator's workload."""
-    _, screen = run("check --try-fixes=off", [workload(), service(), postgres(2)], {"drill": {"once": ["db", "web"]}})
+    screen = run(
+        "check --try-fixes=off", [workload(), service(), postgres(2)], {"drill": {"once": ["db", "web"]}}
+    ).screen
 
     assert "may run only once" in screen, screen
 

@@ -9,9 +9,10 @@ from typing import Any
 import attrs
 import numpy as np
 import pytest
-from differential.test_kernel import row_of, seeds, steps_of_both
+from differential.test_kernel import row_of, steps_of_both
 from differential.test_statements import all_cut
 from support.harness.cuts import cutting_early
+from support.harness.effort import seeds
 from support.strategies.services import service
 
 from clusterproof import (

@@ -15,9 +15,9 @@ import pytest
 from differential.dumped_cases import DIRECTORY, dumped_cases
 from differential.excused_clusters import EXCUSED
 from differential.intended import INTENDED, Failure, Results
+from support.harness.commands import run_command
 from support.harness.effort import seeds
 from support.kubernetes.drills import without_fixes
-from support.kubernetes.tight_clusters import command
 from support.strategies.clusters.drawing import crossed_from
 from support.strategies.clusters.features import FEATURES
 from support.strategies.clusters.states import STATES
@@ -34,9 +34,9 @@ LOST_AUTOSCALER = ("lax-no-node-can-come:itself.yaml", "outside-no-node-will-be-
 def result_of(folder: Path, *words: str):
     """Run a command, and return its JSON; only the exit code if it refuses the input."""
     file = folder / f"{words[0]}.json"
-    code, text = command(*words, "--cores=1", f"--json={file}")
-    assert code in (0, 1, 2, 3), text
-    return {"exit_code": code} if code == 2 else json.loads(file.read_text())
+    ran = run_command(*words, "--cores=1", f"--json={file}")
+    assert ran.code in (0, 1, 2, 3), ran.said
+    return {"exit_code": ran.code} if ran.code == 2 else json.loads(file.read_text())
 
 
 def passed_failures(cluster: Sequence[str], events: Sequence[str], folder: Path) -> Iterator[Failure]:

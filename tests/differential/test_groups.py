@@ -2,14 +2,13 @@
 
 from __future__ import annotations
 
-import json
 from pathlib import Path
 from typing import Any
 
 import pytest
+from support.harness.commands import Ran, run_command
 from support.kubernetes.group_manifests import AWAY_FROM, service, workload
 
-from clusterproof.checker.cli import main
 from clusterproof.checker.running import separate_groups
 
 NO_FAULTS = ("--fault", "stop-control-plane=0", "--fault", "crash-container=0")
@@ -24,11 +23,9 @@ actions: [{drain: kind-worker}]
 """
 
 
-def check(path: Path, *words: str) -> dict[str, Any]:
-    """Return the JSON of a check of the manifests in k8s.yaml, or of a check file."""
-    main(["check", *(words or ("-f", "k8s.yaml")), "--try-fixes=off", "--json", str(path / "run.json")])
-    found: dict[str, Any] = json.loads((path / "run.json").read_text())
-    return found
+def check(path: Path, *words: str) -> Ran:
+    """Check the manifests in k8s.yaml, or a check file."""
+    return run_command("check", *(words or ("-f", "k8s.yaml")), "--try-fixes=off", "--json", str(path / "run.json"))
 
 
 def verdicts(data: dict[str, Any]) -> dict[tuple[str, str], Any]:
@@ -61,7 +58,12 @@ def verdicts(data: dict[str, Any]) -> dict[tuple[str, str], Any]:
         "one refuted",
     ],
 )
-def test_apart_and_together(documents, words, tmp_path, monkeypatch, capsys):
+def test_apart_and_together(
+    documents,
+    words,
+    tmp_path,
+    monkeypatch,
+):
     """Separate checks of workloads give the same verdicts as one common check, and traces of the same length."""
     monkeypatch.chdir(tmp_path)
     Path("k8s.yaml").write_text("---\n".join(documents))
@@ -69,14 +71,14 @@ def test_apart_and_together(documents, words, tmp_path, monkeypatch, capsys):
     # With symmetry, a pod without any claim could get the verdict of an interchangeable pod.
     words = [*words, "--symmetry", "off", "-v"]
     apart = check(tmp_path, *words)
-    assert "independent groups" in capsys.readouterr().out
+    assert "independent groups" in apart.out
     together = check(tmp_path, *words, "--slicing", "off")
-    assert "groups" not in capsys.readouterr().out
+    assert "groups" not in together.out
 
-    assert apart["exhaustive"]
-    assert together["exhaustive"]
-    assert verdicts(apart) == verdicts(together)
-    assert documents is BOTH or apart["states"] < together["states"]
+    assert apart.data["exhaustive"]
+    assert together.data["exhaustive"]
+    assert verdicts(apart.data) == verdicts(together.data)
+    assert documents is BOTH or apart.data["states"] < together.data["states"]
 
 
 def with_liveness(name: str, seconds: int) -> str:
@@ -99,15 +101,22 @@ def hanging(tmp_path, monkeypatch):
 @pytest.mark.slow
 def test_a_fault_strikes_at_a_moment_of_another_group(hanging, tmp_path):
     """A small cluster is refuted by a run that no group has alone."""
-    (answer,) = check(tmp_path, *hanging)["properties"]
+    (answer,) = check(tmp_path, *hanging).data["properties"]
     assert answer["verdict"] == "REFUTED"
 
 
 @pytest.mark.slow
 @pytest.mark.parametrize(("bound", "most"), [("MAX_PLACEMENTS", 0), ("MAX_STATES", 500)])
-def test_a_large_cluster_names_the_missing_moments(bound, most, hanging, tmp_path, monkeypatch, capsys):
+def test_a_large_cluster_names_the_missing_moments(
+    bound,
+    most,
+    hanging,
+    tmp_path,
+    monkeypatch,
+):
     """If the whole cluster is too large, the proofs of its groups stay, and the first screen says what they assume."""
     monkeypatch.setattr(separate_groups, bound, most)
-    (answer,) = check(tmp_path, *hanging)["properties"]
+    ran = check(tmp_path, *hanging)
+    (answer,) = ran.data["properties"]
     assert answer["verdict"] == "PROVED"
-    assert "assumed   Faults and commands are tried on a workload only at the moments" in capsys.readouterr().out
+    assert "assumed   Faults and commands are tried on a workload only at the moments" in ran.out

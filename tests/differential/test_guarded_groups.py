@@ -2,14 +2,12 @@
 
 from __future__ import annotations
 
-import json
-
 import attrs
 import pytest
+from support.harness.commands import run_on
 from support.harness.effort import is_thorough
-from support.kubernetes.builder import HOSTNAME, apart, app, as_text, budget, quota, webhook, with_metadata, workload
+from support.kubernetes.builder import HOSTNAME, apart, app, budget, quota, webhook, with_metadata, workload
 
-from clusterproof.checker.cli import main
 from clusterproof.checker.recovery import event_search, guarantees
 from clusterproof.checker.recovery.additions import Additions
 from clusterproof.checker.recovery.plan import Promise
@@ -60,18 +58,15 @@ LARGE = ("circle", "open circle", "chain", "needs the uncordon", "two pods anywh
 
 
 @pytest.fixture
-def cells(tmp_path, monkeypatch):
+def cells(in_empty_folder, monkeypatch):
     """Return a function that gives the cells of an input, without the simulator, which would hide a false proof."""
     monkeypatch.setattr("clusterproof.checker.recovery.proving.played_alone", lambda *_: ())
     monkeypatch.setattr("clusterproof.checker.recovery.variants.played_alone", lambda *_: ())
 
     def checked(name: str, *options: str):
         event, objects, *_ = INPUTS[name]
-        file, out = tmp_path / "app.yaml", tmp_path / "out.json"
-        file.write_text(as_text(*objects))
-        words = f"--event {event} --cores 1 --try-fixes off".split()
-        main(["check", "-f", str(file), "--json", str(out), *words, *options])
-        return {each["workload"]: each for each in json.loads(out.read_text())["cells"]}
+        ran = run_on(["check", f"--event={event}", *options], *objects)
+        return {each["workload"]: each for each in ran.data["cells"]}
 
     return checked
 

@@ -5,10 +5,7 @@ No nodes are given, so that different assumptions show, too. Each event that bot
 
 from __future__ import annotations
 
-import io
-import json
 from collections.abc import Iterator, Mapping
-from contextlib import redirect_stdout
 from pathlib import Path
 
 import pytest
@@ -16,9 +13,9 @@ import yaml
 from differential.excused_clusters import EXCUSED
 from differential.intended import INTENDED, Results
 from repo.test_diagnostics_reference import ENTRIES, objects_of
+from support.harness.commands import run_command
 from support.kubernetes.drills import drill_cells
 
-from clusterproof.checker.cli import main
 from clusterproof.checker.drill.reference.entries import is_dump
 from clusterproof.checker.inputs.clusters.events.catalogue import CHECKED_EVENTS
 from clusterproof.checker.results.codes import CODES
@@ -58,9 +55,7 @@ def both_results(text: str, folder: Path) -> Iterator[Results]:
     file, written = folder / "all.yaml", folder / "check.json"
     file.write_text(text)
     options = ["--event=all", "--cores=1", "--try-fixes=off", "--bound=states=1000", f"--json={written}"]
-    with redirect_stdout(io.StringIO()):
-        main(["check", "-f", str(file), *options])
-    check = json.loads(written.read_text())
+    check = run_command("check", "-f", str(file), *options).data
     events = [name for name in CHECKED_EVENTS if any(each["event"] == name for each in check["cells"])]
     drill = drill_cells(" ".join(events), text).data
     return (Results(drill, check, event) for event in events)

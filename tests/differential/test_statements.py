@@ -10,9 +10,10 @@ import attrs
 import numpy as np
 import pytest
 from differential import alias_programs, statement_programs
-from differential.test_kernel import row_of, seeds
+from differential.test_kernel import row_of
 from differential.test_plain_python import system_of
 from support.harness.cuts import cutting_early
+from support.harness.effort import seeds
 from support.strategies.services import service
 
 from clusterproof import Bounds, SpecError, System, always

@@ -2,9 +2,8 @@
 
 from __future__ import annotations
 
-import json
-
 import pytest
+from support.harness.commands import run_on
 from support.kubernetes.builder import (
     HOSTNAME,
     apart,
@@ -26,10 +25,9 @@ from support.kubernetes.builder import (
     workload,
 )
 
-from clusterproof.checker.cli import main
 from clusterproof.checker.recovery.additions import Additions
 
-pytestmark = pytest.mark.slow
+pytestmark = [pytest.mark.slow, pytest.mark.usefixtures("in_empty_folder")]
 
 PLAIN, BUT, MAY_WAIT, REFUTED = "PROVED", "PROVED, but", "may wait", "REFUTED"
 PINNED = {"nodeSelector": {HOSTNAME: "worker-1"}}
@@ -117,23 +115,15 @@ JOINED = ("start", "readiness", "rollout", "outage", "gets the uncordon", "exits
 """The inputs whose joined search ends soon."""
 
 
-@pytest.fixture
-def cells(tmp_path, monkeypatch):
-    """Return a function that gives the word of each workload under an event."""
-    monkeypatch.chdir(tmp_path)
-
-    def checked(event: str, objects, *options: str, command: str = "check"):
-        (tmp_path / "app.yaml").write_text(as_text(*objects))
-        main([*f"{command} -f app.yaml --json out.json --event {event} --cores 1 --try-fixes off".split(), *options])
-        found = json.loads((tmp_path / "out.json").read_text())["cells"]
-        return {each["workload"].rpartition("/")[2]: each["shown"] for each in found}
-
-    return checked
+def cells(event: str, objects, *options: str, command: str = "check"):
+    """Return the word of each workload under an event."""
+    shown = run_on([command, *f"--event {event}".split(), *options], *objects).shown
+    return {name.rpartition("/")[2]: word for (name, _), word in shown.items()}
 
 
 @pytest.mark.parametrize("name", INPUTS)
 @pytest.mark.usefixtures("without_scenarios")
-def test_a_client_is_plain_only_beside_a_proved_database(cells, name):
+def test_a_client_is_plain_only_beside_a_proved_database(name):
     """A finding blames only its cause, and the client keeps its limit wherever the argument does not apply."""
     event, objects, web, db = INPUTS[name]
 
@@ -142,7 +132,7 @@ def test_a_client_is_plain_only_beside_a_proved_database(cells, name):
 
 @pytest.mark.parametrize("name", ["lost for ever", "may wait", "holds the drain", "limited server", "start"])
 @pytest.mark.usefixtures("without_scenarios")
-def test_a_selected_client_still_needs_its_database(cells, name):
+def test_a_selected_client_still_needs_its_database(name):
     """`--workload`, `--part` and `--accept` leave out or excuse the cells of the database, but not its guarantee."""
     event, objects, web, _ = INPUTS[name]
     parts = [cells(event, objects, f"--part={number}/2") for number in (1, 2)]
@@ -152,7 +142,7 @@ def test_a_selected_client_still_needs_its_database(cells, name):
     assert [each["web"] for each in parts if "web" in each] == [web]
 
 
-def test_a_change_of_the_database_searches_its_client_again(cells, tmp_path):
+def test_a_change_of_the_database_searches_its_client_again(tmp_path):
     """The key of a client includes that of its database."""
     event, objects, *_ = INPUTS["lost worker"]
     (tmp_path / "old.yaml").write_text(as_text(*objects))
@@ -162,7 +152,7 @@ def test_a_change_of_the_database_searches_its_client_again(cells, tmp_path):
 
 
 @pytest.mark.parametrize("name", JOINED)
-def test_the_joined_search_agrees(cells, monkeypatch, name):
+def test_the_joined_search_agrees(monkeypatch, name):
     """With `dependencies=on`, the divided searches give the cells of one search that has both workloads."""
     event, objects, web, _ = INPUTS[name]
     divided = cells(event, objects, "--set", "dependencies=on")
@@ -175,7 +165,7 @@ def test_the_joined_search_agrees(cells, monkeypatch, name):
 
 
 @pytest.mark.parametrize("name", ["holds the drain", "unready pods hold it"])
-def test_a_held_drain_is_real(cells, name):
+def test_a_held_drain_is_real(name):
     """With both workloads in one model, the explorer finds the flaw that the limit of these cells names."""
     event, objects, *_ = INPUTS[name]
 
@@ -185,14 +175,14 @@ def test_a_held_drain_is_real(cells, name):
 
 
 @pytest.mark.parametrize("name", ["wrong port", "one pod", "scaled to zero"])
-def test_a_joined_search_lifts_no_limit_that_it_cannot_see(cells, name):
+def test_a_joined_search_lifts_no_limit_that_it_cannot_see(name):
     """Its model has the wait, but takes it for one that ends when the Service answers."""
     event, objects, *_ = INPUTS[name]
 
     assert cells(event, objects, "--set=dependencies=on")["web"] == BUT
 
 
-def test_a_database_behind_a_broken_webhook_gives_no_guarantee(cells):
+def test_a_database_behind_a_broken_webhook_gives_no_guarantee():
     """A rollout of the client spares the database, but that was never admitted."""
     hook = webhook("gate", objectSelector={"matchLabels": {"app": "db"}})
     others = [app("db"), app(pod=WAITS), hook]
@@ -201,7 +191,7 @@ def test_a_database_behind_a_broken_webhook_gives_no_guarantee(cells):
     assert cells("rollout", [*others, app("gate")], "--workload=web") == {"web": PLAIN}
 
 
-def test_a_database_without_a_question_keeps_its_guessed_wait(cells):
+def test_a_database_without_a_question_keeps_its_guessed_wait():
     """It has no rollout, and so no cell of its own that could name the limit."""
     database = app("db", ASKS, kind="StatefulSet", updateStrategy={"type": "OnDelete"})
 
@@ -209,7 +199,7 @@ def test_a_database_without_a_question_keeps_its_guessed_wait(cells):
 
 
 @pytest.mark.parametrize("flaw", [{"pod": init("nc -z db 81")}, {"pod": init("nc -z gate 80")}], ids=["wait", "guess"])
-def test_a_limit_reaches_those_that_need_its_workload_in_one_group(cells, flaw):
+def test_a_limit_reaches_those_that_need_its_workload_in_one_group(flaw):
     """A quota joins the webhook and its client, so no guarantee stands between them."""
     others = [
         workload(),
@@ -222,7 +212,7 @@ def test_a_limit_reaches_those_that_need_its_workload_in_one_group(cells, flaw):
     assert cells("container-crash", [*others, app("gate")])["web"] == PLAIN
 
 
-def test_waiting_is_passed_along_a_chain(cells):
+def test_waiting_is_passed_along_a_chain():
     """Each link is proved after the next, and a limit of the last reaches the first."""
     chain = [app("front", pod=init("until nc -z web 80; do sleep 1; done")), app("web", ASKS)]
 
@@ -231,7 +221,7 @@ def test_waiting_is_passed_along_a_chain(cells):
     assert cells("worker-lost", [*chain, app("db", pod=STUCK)]) == {"front": BUT, "web": BUT, "db": REFUTED}
 
 
-def test_a_database_that_fails_at_another_size_gives_no_guarantee(cells):
+def test_a_database_that_fails_at_another_size_gives_no_guarantee():
     """Its search has one pod, and only the playback shows that a second one is refused."""
     scaled = with_metadata(autoscaler(1, 2), namespace="data")
     database = app("web", requests(cpu="1"), replicas=2, namespace="data")

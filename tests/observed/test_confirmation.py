@@ -6,6 +6,7 @@ from pathlib import Path
 
 import pytest
 from observed.control_plane import ControlPlane, missing_programs
+from support.harness.commands import run_command
 
 from clusterproof.checker.cli import main
 from clusterproof.models.operators.api_server import ApiServer, Fresh, Request
@@ -22,7 +23,7 @@ TARGET = "clusterproof.models.operators.examples.systems:two_secrets"
 def replay(tmp_path_factory: pytest.TempPathFactory) -> list[str]:
     """Return the command that confirms a counterexample."""
     folder = tmp_path_factory.mktemp("traces")
-    main(["check", TARGET, "--out", str(folder)])
+    run_command("check", TARGET, "--out", str(folder))
     return ["replay", str(folder / "same-end.json"), "--target", TARGET, "--confirm"]
 
 

@@ -11,6 +11,7 @@ from typing import Any
 import pytest
 import yaml
 from observed.control_plane import GUEST, ControlPlane
+from support.harness.commands import run_command
 from support.kubernetes.builder import read
 
 from clusterproof.checker.cli import main
@@ -142,10 +143,7 @@ def log_in(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> LogIn:
     return use
 
 
-def drill(capsys: pytest.CaptureFixture[str], *words: str) -> tuple[int, str]:
-    """Return the exit code and the output of a drill with one event, without line breaks."""
-    code = main(["drill", "--live", "--event", "container-crash", *words])
-    return code, " ".join("".join(capsys.readouterr()).split())
+DRILL = ("drill", "--live", "--event", "container-crash")
 
 
 def _is_read(item: dict[str, Any]) -> bool:
@@ -187,33 +185,32 @@ def test_a_change_from_the_cluster(
 
 
 def test_the_report_is_about_the_cluster(
-    api_server: ControlPlane, log_in: LogIn, capsys: pytest.CaptureFixture[str]
+    api_server: ControlPlane,
+    log_in: LogIn,
 ) -> None:
     """A key in binaryData is not missing, an Ingress gives an address, and no line of kubectl's output is named."""
     log_in(api_server.kubeconfig)
 
-    code, report = drill(capsys, "-n", TEAM)
+    ran = run_command(*DRILL, "-n", TEAM)
 
-    assert code == 1
-    assert "shop.example.com" in report
-    assert "never answers" not in report.lower()
-    assert "missing-backend" in report
-    assert not re.search(r"--live:\d", report)
+    assert ran.code == 1
+    assert "shop.example.com" in ran.said
+    assert "never answers" not in ran.said.lower()
+    assert "missing-backend" in ran.said
+    assert not re.search(r"--live:\d", ran.said)
 
 
 @pytest.mark.parametrize("words", [("-n", TEAM), ()], ids=["with -n", "by the context"])
-def test_one_namespace_is_enough(
-    api_server: ControlPlane, log_in: LogIn, capsys: pytest.CaptureFixture[str], words: tuple[str, ...]
-) -> None:
+def test_one_namespace_is_enough(api_server: ControlPlane, log_in: LogIn, words: tuple[str, ...]) -> None:
     """A user who may read one namespace gets its report, which says what was assumed and left out."""
     log_in(api_server.guest_kubeconfig, BARE if words else TEAM)
 
-    code, report = drill(capsys, *words)
+    ran = run_command(*DRILL, *words)
 
-    assert code == 1
-    assert "you may not list the nodes, so only those with pods are known" in report
-    assert (f"only the namespace {TEAM} was read" in report) == (not words)
-    assert "kubectl get" not in report
+    assert ran.code == 1
+    assert "you may not list the nodes, so only those with pods are known" in ran.said
+    assert (f"only the namespace {TEAM} was read" in ran.said) == (not words)
+    assert "kubectl get" not in ran.said
 
 
 def test_forbidden_workloads_are_omissions(api_server: ControlPlane, log_in: LogIn) -> None:
@@ -228,12 +225,13 @@ def test_forbidden_workloads_are_omissions(api_server: ControlPlane, log_in: Log
 
 
 def test_without_any_right_the_advice_is_another_namespace(
-    api_server: ControlPlane, log_in: LogIn, capsys: pytest.CaptureFixture[str]
+    api_server: ControlPlane,
+    log_in: LogIn,
 ) -> None:
     """A user who may read no workload in the namespace of the context is told to name one."""
     log_in(api_server.guest_kubeconfig, BARE)
 
-    code, message = drill(capsys)
+    ran = run_command(*DRILL)
 
-    assert code == 2
-    assert message.endswith("write -n NAME for one that you may read")
+    assert ran.code == 2
+    assert ran.said.endswith("write -n NAME for one that you may read")

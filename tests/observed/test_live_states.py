@@ -160,13 +160,13 @@ def test_no_private_key_is_read(cluster: ControlPlane, monkeypatch: pytest.Monke
 
 
 def test_a_user_who_may_not_list_nodes_gets_a_verdict(
-    cluster: ControlPlane, monkeypatch: pytest.MonkeyPatch, capsys: pytest.CaptureFixture[str], tmp_path: Path
+    cluster: ControlPlane, monkeypatch: pytest.MonkeyPatch, tmp_path: Path
 ) -> None:
     """The pods name their nodes."""
     cluster.kubectl("create", "role", "view", "-n", NAMESPACE, "--verb=list", "--resource=deployments.apps,pods,svc")
     cluster.kubectl("create", "rolebinding", "view", "-n", NAMESPACE, "--role=view", f"--user={GUEST}")
     monkeypatch.setenv("KUBECONFIG", str(cluster.guest_kubeconfig))
 
-    drill_with(tmp_path, "--live", "-n", NAMESPACE, "--node=slow-1", "--event=upgrade")
+    found = drill_with(tmp_path, "--live", "-n", NAMESPACE, "--node=slow-1", "--event=upgrade")
 
-    assert capsys.readouterr().out.startswith("Do not drain slow-1 yet:")
+    assert found.ran.out.startswith("Do not drain slow-1 yet:")

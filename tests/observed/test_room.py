@@ -6,7 +6,6 @@ Clusters with enough room pass only while they are healthy.
 
 from __future__ import annotations
 
-import json
 import shutil
 from collections.abc import Iterator
 from contextlib import contextmanager
@@ -17,8 +16,7 @@ from attrs import evolve, frozen
 from observed.control_plane import ControlPlane, missing_programs
 from observed.kubelets import played_kubelets
 from observed.tight_clusters import ELSEWHERE, NAMESPACE, URGENT, App, Object, TightCluster
-
-from clusterproof.checker.cli import main
+from support.harness.commands import run_command
 
 pytestmark = pytest.mark.slow
 
@@ -107,8 +105,7 @@ def cluster(server: ControlPlane, request: pytest.FixtureRequest) -> Iterator[Ti
 def check(event: str, folder: Path) -> Object:
     """Return the JSON of a check of the running cluster."""
     options = f"--event={event}", "--cores=1", "--try-fixes=off", f"--out={folder}", f"--json={folder}/check.json"
-    main(["check", "--live", "-n", NAMESPACE, *options])
-    return json.loads((folder / "check.json").read_text())
+    return run_command("check", "--live", "-n", NAMESPACE, *options).data
 
 
 def struck_node(result: Object) -> str | None:

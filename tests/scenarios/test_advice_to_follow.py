@@ -3,11 +3,11 @@
 from __future__ import annotations
 
 import json
-from collections.abc import Callable
 from pathlib import Path
 from typing import Any
 
 import pytest
+from support.harness.commands import Ran, run_on
 from support.kubernetes import dumps
 from support.kubernetes.builder import (
     apart,
@@ -31,9 +31,8 @@ from clusterproof.models.kubernetes.explain.catalogue.fix import Fix
 from clusterproof.models.kubernetes.explain.diagnosis import admission
 from clusterproof.suggested_changes import SuggestedChange
 
-pytestmark = pytest.mark.slow
+pytestmark = [pytest.mark.slow, pytest.mark.usefixtures("in_empty_folder")]
 
-Check = Callable[..., tuple[int, str]]
 
 STEPS = (
     "set maxSurge to 0 and maxUnavailable to 1, apply that, and then use the strategy Recreate without rollingUpdate"
@@ -45,17 +44,9 @@ BLANK = {"maxUnavailable": None}
 TWO_EVENTS = "--event=rollout --event=worker-lost"
 
 
-@pytest.fixture
-def check(tmp_path: Path, monkeypatch: pytest.MonkeyPatch, capsys: pytest.CaptureFixture[str]) -> Check:
-    """Return a function that checks objects, and gives the exit code and the screen as one line."""
-    monkeypatch.chdir(tmp_path)
-
-    def run(options: str, *objects: Any) -> tuple[int, str]:
-        Path("k8s.yaml").write_text(as_text(*objects))
-        code = main(["check", "-f", "k8s.yaml", "--cores=1", *options.split()])
-        return code, " ".join(capsys.readouterr().out.split())
-
-    return run
+def check(options: str, *objects: Any) -> Ran:
+    """Check some objects, and try the fixes."""
+    return run_on(f"check --try-fixes=auto {options}", *objects)
 
 
 def with_disk(**spec: Any) -> list[Any]:
@@ -63,32 +54,32 @@ def with_disk(**spec: Any) -> list[Any]:
     return [workload(pod=mounts("data"), **spec), service(), disk(), default_class()]
 
 
-def test_recreate_comes_with_its_first_step(check: Check) -> None:
+def test_recreate_comes_with_its_first_step() -> None:
     """All files have the step, and each of the two steps ends the hang."""
-    code, said = check("--event=rollout --json=a.json --html=a.html --comment=a.md", *with_disk())
+    ran = check("--event=rollout --json=a.json --html=a.html --comment=a.md", *with_disk())
 
-    assert (code, f"Stop the old pod first: {STEPS}" in said) == (1, True)
+    assert (ran.code, f"Stop the old pod first: {STEPS}" in ran.screen) == (1, True)
     assert all(STEPS in Path(name).read_text() for name in ("a.json", "a.html", "a.md"))
-    assert [check("--event=rollout", *with_disk(strategy=each))[0] for each in (NO_SURGE, RECREATE)] == [0, 0]
+    assert [check("--event=rollout", *with_disk(strategy=each)).code for each in (NO_SURGE, RECREATE)] == [0, 0]
 
 
 @pytest.mark.parametrize(("spec", "name"), [({}, "default"), ({"storageClassName": "fast"}, "fast")])
-def test_the_option_for_local_disks_can_be_copied(check: Check, spec: dict[str, str], name: str) -> None:
+def test_the_option_for_local_disks_can_be_copied(spec: dict[str, str], name: str) -> None:
     """The assumption about disks names the user's StorageClass, and with its option the rollout no longer hangs."""
     claim, option = disk(), f"--set storage_classes={name}=local"
     objects = workload(pod=mounts("data")), claim | {"spec": claim["spec"] | spec}
 
-    code, said = check("--event=rollout --try-fixes=off", *objects)
+    ran = check("--event=rollout --try-fixes=off", *objects)
 
-    assert (code, f"If they are local disks, add {option}." in said) == (1, True)
-    assert check(f"--event=rollout {option}", *objects)[0] == 0
+    assert (ran.code, f"If they are local disks, add {option}." in ran.screen) == (1, True)
+    assert check(f"--event=rollout {option}", *objects).code == 0
 
 
-def test_each_missing_rollout_has_its_own_reason(check: Check) -> None:
+def test_each_missing_rollout_has_its_own_reason() -> None:
     """The report says which field keeps each workload from rolling out."""
     by_hand = workload("db", kind="StatefulSet", updateStrategy={"type": "OnDelete"})
 
-    _, said = check("--event=rollout", workload(), workload("held", paused=True), by_hand)
+    said = check("--event=rollout", workload(), workload("held", paused=True), by_hand).screen
 
     assert "No rollout is checked for db, because the update strategy is OnDelete." in said
     assert "No rollout is checked for held, because the Deployment is paused." in said
@@ -112,22 +103,20 @@ def test_the_drill_has_the_step_where_it_is_needed(strategy: Any, steps: str | N
         ("Helm", NO_SURGE["rollingUpdate"], True, False),
     ],
 )
-def test_a_change_straight_to_recreate(
-    check: Check, manager: str, rolling: Any, is_stored: bool, is_asked: bool
-) -> None:
+def test_a_change_straight_to_recreate(manager: str, rolling: Any, is_stored: bool, is_asked: bool) -> None:
     """Only those are asked who may apply on the server, and have not taken the first step."""
     labels = {"app.kubernetes.io/managed-by": manager}
     old, new = (with_metadata(workload(strategy=e), labels=labels) for e in ({"rollingUpdate": rolling}, RECREATE))
     Path("old.yaml").write_text(as_text(with_metadata(old, uid="1", resourceVersion="1") if is_stored else old))
 
-    code, said = check("--event=rollout --from=old.yaml", new)
+    ran = check("--event=rollout --from=old.yaml", new)
 
-    assert (code, f"If so, {STEPS}" in said) == (0, is_asked)
+    assert (ran.code, f"If so, {STEPS}" in ran.screen) == (0, is_asked)
 
 
-def test_a_fix_is_judged_by_its_cells(check: Check) -> None:
+def test_a_fix_is_judged_by_its_cells() -> None:
     """The fix for a rollout is one, although a lost worker still leaves a pod Pending, and the report says both."""
-    _, said = check(f"{TWO_EVENTS} --workers=2 --out=traces", workload(replicas=2, pod=apart()))
+    said = check(f"{TWO_EVENTS} --workers=2 --out=traces", workload(replicas=2, pod=apart())).screen
 
     assert "no fix" not in said
     assert "PROVED for web after rollout, and no other checked property starts to fail. However," in said
@@ -136,16 +125,16 @@ def test_a_fix_is_judged_by_its_cells(check: Check) -> None:
     trial = json.loads(trace.read_text())["#meta"]["why"]["trial"]
     assert trial["still_refuted"] == [{"workload": "Deployment/web", "event": "worker-lost"}]
     assert main(["replay", str(trace)]) == 0
-    assert check("--event=rollout --workers=2", workload(replicas=2, pod=apart(), strategy=NO_SURGE))[0] == 0
+    assert check("--event=rollout --workers=2", workload(replicas=2, pod=apart(), strategy=NO_SURGE)).code == 0
 
 
-def test_a_fix_that_breaks_a_passed_cell_is_none(check: Check, monkeypatch: pytest.MonkeyPatch) -> None:
+def test_a_fix_that_breaks_a_passed_cell_is_none(monkeypatch: pytest.MonkeyPatch) -> None:
     """That holds even if the broken property is the one that the fix mends in its own cell."""
     harmful = Fix(patches=(workload(replicas=3, strategy=NO_SURGE), quota({"pods": 3})), shown={})
     monkeypatch.setattr(admission, "edit", lambda *_: SuggestedChange("Run three pods.", fixes=(harmful,)))
     monkeypatch.setattr(fix_trials, "MAX_CHECKS", 1)  # a further fix would mend that cell
 
-    _, said = check(f"{TWO_EVENTS} --workers=3", workload(replicas=2, pod=apart()), quota({"pods": 2}))
+    said = check(f"{TWO_EVENTS} --workers=3", workload(replicas=2, pod=apart()), quota({"pods": 2})).screen
 
     assert "Deployment/web REFUTED PROVED" in said
     assert "no fix" in said
@@ -171,14 +160,14 @@ AGENT = workload("agent", kind="DaemonSet", labels={"app": "web"}, selector={"ag
     ],
 )
 def test_a_blocked_drain_has_its_real_reason(
-    check: Check, pods: list[Any], flawed: Any, mended: Any, reason: str, advice: str
+    pods: list[Any], flawed: Any, mended: Any, reason: str, advice: str
 ) -> None:
     """The check and the drill give the same reason, and the advice fits the budget."""
-    code, said = check("--event=upgrade --try-fixes=off", *pods, budget(**flawed))
+    ran = check("--event=upgrade --try-fixes=off", *pods, budget(**flawed))
 
-    assert (code, reason in said, advice in said) == (1, True, True)
+    assert (ran.code, reason in ran.screen, advice in ran.screen) == (1, True, True)
     assert reason in drill("upgrade", *pods, budget(**flawed)).said
-    assert "eviction-refused" not in check("--event=upgrade --try-fixes=off", *pods, budget(**mended))[1]
+    assert "eviction-refused" not in check("--event=upgrade --try-fixes=off", *pods, budget(**mended)).screen
 
 
 def test_a_dump_of_a_budget_without_a_number(tmp_path: Path) -> None:
@@ -193,18 +182,22 @@ def test_a_dump_of_a_budget_without_a_number(tmp_path: Path) -> None:
         assert "healthy pod" not in said
 
 
-def test_the_budget_of_a_load_generator_gets_a_patch(check: Check) -> None:
+def test_the_budget_of_a_load_generator_gets_a_patch() -> None:
     """It blocks a drain like any other."""
-    code, said = check("--event=upgrade", workload("loadgenerator", replicas=2), budget("loadgenerator", **BLANK))
+    ran = check("--event=upgrade", workload("loadgenerator", replicas=2), budget("loadgenerator", **BLANK))
 
-    assert (code, "+ maxUnavailable: 1" in said, "drain-is-not-blocked is PROVED" in said) == (1, True, True)
+    assert (ran.code, "+ maxUnavailable: 1" in ran.screen, "drain-is-not-blocked is PROVED" in ran.screen) == (
+        1,
+        True,
+        True,
+    )
 
 
-def test_the_budget_of_an_operator_is_not_patched(check: Check) -> None:
+def test_the_budget_of_an_operator_is_not_patched() -> None:
     """The fix is a second instance, because the operator would undo a change of its budget."""
-    code, screen = check("--event=upgrade", postgres(1))
+    ran = check("--event=upgrade", postgres(1))
 
-    assert code == 1
-    assert "fix Cluster/db: Let the operator run more instances: set spec.instances to 2." in screen
-    assert "drain-is-not-blocked is PROVED" in screen
-    assert check("--event=upgrade", postgres(2))[0] == 0
+    assert ran.code == 1
+    assert "fix Cluster/db: Let the operator run more instances: set spec.instances to 2." in ran.screen
+    assert "drain-is-not-blocked is PROVED" in ran.screen
+    assert check("--event=upgrade", postgres(2)).code == 0

@@ -2,7 +2,7 @@
 
 import pytest
 from support.kubernetes.builder import ZONE, apart, spread
-from support.kubernetes.checked_dumps import checked
+from support.kubernetes.checked_dumps import checked, verdicts_of
 from support.kubernetes.tight_clusters import not_ready, operated, priority_class, running, worker, workers
 
 pytestmark = pytest.mark.slow
@@ -34,7 +34,7 @@ def test_a_lost_pod_still_closes_its_zone(tmp_path):
     """A pod that its terminating predecessor keeps out of the zone takes no room from another."""
     pods = [*running("api", 600, "n1", pod=apart("api", ZONE)), *running("web", 300, "n1")]
     found, loss = without_n1(tmp_path, [*workers(1000, 700), *pods])
-    assert (loss["without_room"], found.verdicts["web"]) == ([], "PROVED")
+    assert (loss["without_room"], verdicts_of(found)["web"]) == ([], "PROVED")
 
 
 def test_a_spread_that_honours_taints_needs_room(tmp_path):
@@ -54,7 +54,7 @@ def test_a_short_toleration_gets_the_room(tmp_path):
     }
     pods = [*running("web", 600, "n1", pod={"tolerations": [soon]}), *running("api", 600, "n1")]
     found, _ = without_n1(tmp_path, [*workers(2000, 1000), *pods])
-    assert found.verdicts == {"web": "PROVED", "api": "REFUTED"}
+    assert verdicts_of(found) == {"web": "PROVED", "api": "REFUTED"}
 
 
 def test_a_cordoned_node_has_no_room(tmp_path):
@@ -74,7 +74,7 @@ def test_a_preempted_stateful_set_has_no_excuse(tmp_path):
     """A StatefulSet that loses its healthy node to a preemption fails the run."""
     pods = [*running("web", 600, "n1", pod=URGENT), *running("db", 600, "n2", kind="StatefulSet")]
     found, loss = without_n1(tmp_path, [HIGH, *workers(2000, 1000), *pods], states=50_000)
-    assert found.verdicts["db"] == "PROVED"  # the cell reads `may wait`
+    assert verdicts_of(found)["db"] == "PROVED"  # the cell reads `may wait`
     assert (found.code, loss["without_room"]) == (1, ["StatefulSet/db"])
 
 

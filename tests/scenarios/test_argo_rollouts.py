@@ -7,11 +7,11 @@ from pathlib import Path
 from typing import Any
 
 import pytest
+from support.harness.commands import run_on
 from support.kubernetes.builder import (
     Object,
     apart,
     app,
-    as_text,
     autoscaler,
     budget,
     quota,
@@ -27,15 +27,10 @@ from clusterproof.checker.cli import main
 from clusterproof.checker.inputs.clusters import inputs
 from clusterproof.checker.inputs.targets.release import Release
 
-pytestmark = pytest.mark.slow
+pytestmark = [pytest.mark.slow, pytest.mark.usefixtures("in_empty_folder")]
 
 ARGO = "argoproj.io/v1alpha1"
 Objects = list[Object | str]
-
-
-@pytest.fixture(autouse=True)
-def _empty_folder(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> None:
-    monkeypatch.chdir(tmp_path)
 
 
 def rollout(**fields: Any) -> Object:
@@ -43,35 +38,26 @@ def rollout(**fields: Any) -> Object:
     return workload(kind="Rollout", **fields) | {"apiVersion": ARGO}
 
 
-def checked(objects: Objects, *words: str) -> tuple[int, dict[tuple[str, str], Any]]:
-    """Return the exit code of a check, and its cells by workload and event."""
-    Path("app.yaml").write_text(as_text(*objects))
-    code = main(["check", "-f", "app.yaml", "--cores=1", "--json=out.json", *words])
-    return code, {(each["workload"], each["event"]): each for each in json.loads(Path("out.json").read_text())["cells"]}
-
-
-def test_a_budget_blocks_the_drain(capsys: pytest.CaptureFixture[str]) -> None:
+def test_a_budget_blocks_the_drain() -> None:
     """The finding names the Rollout, its fix is tried, and its trace replays."""
-    code, cells = checked([rollout(replicas=2), budget(minAvailable=2)], "--event=upgrade", "--out=traces")
+    ran = run_on("check --event=upgrade --out=traces", rollout(replicas=2), budget(minAvailable=2))
 
-    assert (code, cells["Rollout/web", "upgrade"]["shown"]) == (1, "REFUTED")
-    assert "is PROVED for web" in " ".join(capsys.readouterr().out.split())
+    assert (ran.code, ran.cells["Rollout/web", "upgrade"]["shown"]) == (1, "REFUTED")
+    assert "is PROVED for web" in ran.screen
     assert main(["replay", str(min(Path("traces").glob("*.json")))]) == 0
 
 
-def test_only_its_own_cells_have_the_limit(capsys: pytest.CaptureFixture[str]) -> None:
+def test_only_its_own_cells_have_the_limit() -> None:
     """Its release has no cell, and the report says so."""
-    code, cells = checked([rollout(replicas=2), budget(minAvailable=1), workload("cart")], "--event=all")
+    ran = run_on("check --event=all", rollout(replicas=2), budget(minAvailable=1), workload("cart"))
 
-    assert code == 0
-    assert {(row, each["shown"]) for (row, _), each in cells.items()} == {
+    assert ran.code == 0
+    assert {(row, each["shown"]) for (row, _), each in ran.cells.items()} == {
         ("Rollout/web", "PROVED, but"),
         ("Deployment/cart", "PROVED"),
     }
-    assert ("Rollout/web", "rollout") not in cells
-    assert "checked for web, because Argo Rollouts releases are not modelled" in " ".join(
-        capsys.readouterr().out.split()
-    )
+    assert ("Rollout/web", "rollout") not in ran.cells
+    assert "checked for web, because Argo Rollouts releases are not modelled" in " ".join(ran.out.split())
 
 
 @pytest.mark.parametrize(
@@ -92,7 +78,7 @@ def test_it_gets_the_verdicts_of_a_deployment(fields: Any, others: Objects, verd
     """A Rollout has to recover from a lost worker, too."""
     words = "--event=upgrade", "--event=worker-lost", "--try-fixes=off"
     for name, own in (("Rollout/web", rollout(**fields)), ("Deployment/web", workload(**fields))):
-        found = [each for (row, _), each in checked([own, *others], *words)[1].items() if row == name]
+        found = [each for (row, _), each in run_on(["check", *words], own, *others).cells.items() if row == name]
 
         assert [(each["verdict"], each["excuse"]) for each in found] == [(each, None) for each in verdicts]
 
@@ -102,25 +88,25 @@ def test_an_autoscaler_has_to_name_its_kind(kind: str, code: int) -> None:
     """Only then the Rollout shrinks to the one pod that its budget keeps."""
     objects: Objects = [rollout(replicas=2, container=requests(cpu="100m")), budget(minAvailable=1)]
 
-    assert checked([*objects, autoscaler(1, 2, kind=kind)], "--event=upgrade", "--try-fixes=off")[0] == code
+    assert run_on("check --event=upgrade", *objects, autoscaler(1, 2, kind=kind)).code == code
 
 
 def test_a_quota_of_deployments_does_not_count_it() -> None:
     """The quota has room for the one Deployment."""
-    assert checked([rollout(), workload("cart"), quota({"count/deployments.apps": 1})], "--event=upgrade")[0] == 0
+    assert run_on("check --event=upgrade", rollout(), workload("cart"), quota({"count/deployments.apps": 1})).code == 0
 
 
 def test_its_annotation_accepts_a_finding() -> None:
     """The verdicts of its properties have its own name."""
     stuck = rollout(replicas=2, marks=said(accept="replicas-converge"))
 
-    assert checked([stuck, quota({"pods": 1})], "--event=upgrade", "--try-fixes=off")[0] == 0
+    assert run_on("check --event=upgrade", stuck, quota({"pods": 1})).code == 0
 
 
 def test_a_workload_ref_limits_its_deployment() -> None:
     """Its pods are not checked."""
     spec = {"replicas": 2, "workloadRef": {"apiVersion": "apps/v1", "kind": "Deployment", "name": "cart"}}
-    _, cells = checked([thing("Rollout", "web", ARGO, spec=spec), workload("cart")], "--event=upgrade")
+    cells = run_on("check --event=upgrade", thing("Rollout", "web", ARGO, spec=spec), workload("cart")).cells
 
     assert {key: each["shown"] for key, each in cells.items()} == {("Deployment/cart", "upgrade"): "PROVED, but"}
 
@@ -129,7 +115,7 @@ def test_a_trace_of_0_5_leaves_it_out(monkeypatch: pytest.MonkeyPatch) -> None:
     """With the pods of the Rollout, the trace would begin in another state."""
     with monkeypatch.context() as earlier:
         earlier.setattr(inputs, "ROLLOUTS", {})
-        checked([rollout(), workload("cart"), budget("cart", minAvailable=1)], "--event=upgrade", "--out=traces")
+        run_on("check --event=upgrade --out=traces", rollout(), workload("cart"), budget("cart", minAvailable=1))
     path = min(Path("traces").glob("*.json"))
     trace = json.loads(path.read_text())
     assert main(["replay", str(path)]) != 0

@@ -1,12 +1,12 @@
 """A check starts from the cluster that a dump shows: see docs/running-clusters.md."""
 
 import pytest
+from support.harness.commands import run_command
 from support.kubernetes import builder, dumps
 from support.kubernetes.builder import with_metadata
-from support.kubernetes.checked_dumps import checked, stored
+from support.kubernetes.checked_dumps import broken_now, checked, stored, verdicts_of
 from support.kubernetes.tight_clusters import (
     PENDING,
-    command,
     in_pool,
     not_ready,
     operated,
@@ -77,8 +77,8 @@ def test_nothing_is_proved_that_the_dump_contradicts(tmp_path, name):
 
     found, accepted = checked(tmp_path, objects, CRASH), checked(tmp_path, objects, CRASH, f"--accept=web:{code}")
 
-    assert (found.code, found.broken_now) == (3, [code])
-    assert found.verdicts == accepted.verdicts == {"api": "PROVED", "web": "UNDETERMINED"}
+    assert (found.code, broken_now(found)) == (3, [code])
+    assert verdicts_of(found) == verdicts_of(accepted) == {"api": "PROVED", "web": "UNDETERMINED"}
     assert (accepted.code, accepted.data["findings"]) == (0, [])
 
 
@@ -91,7 +91,7 @@ def test_a_comparison_skips_nothing_that_has_broken_since(tmp_path, name):
 
     found = checked(tmp_path, [*NODES, NOW, *API, WEB, *pods], CRASH, f"--from={earlier}")
 
-    assert (found.code, found.broken_now) == (3, [code])
+    assert (found.code, broken_now(found)) == (3, [code])
 
 
 @pytest.mark.parametrize("name", HEALTHY)
@@ -99,7 +99,7 @@ def test_an_untidy_cluster_is_not_broken(tmp_path, name):
     """Pods that start, leave or have ended take no proof away."""
     found = checked(tmp_path, [*NODES, NOW, WEB, *HEALTHY[name]], CRASH)
 
-    assert (found.code, found.broken_now) == (0, [])
+    assert (found.code, broken_now(found)) == (0, [])
 
 
 @pytest.mark.parametrize("options", [[], [CRASH]])
@@ -123,7 +123,7 @@ def test_a_client_loses_its_guarantee(tmp_path, second, verdict):
 
     found = checked(tmp_path, [*NODES, *client, WEB, builder.service(), FIRST, second], CRASH, "--workload=api")
 
-    assert found.verdicts == {"api": verdict}
+    assert verdicts_of(found) == {"api": verdict}
 
 
 @pytest.mark.parametrize(("as_read", "verdict"), [(stored, "UNDETERMINED"), (dict, "REFUTED")])
@@ -131,7 +131,7 @@ def test_no_start_is_refuted_that_the_dump_shows_to_work(tmp_path, as_read, verd
     """A manifest may have changed since its pod started, and an object of the cluster has not."""
     web, pod = running("web", 100, "n1", pod=in_pool("relabelled"))
 
-    assert checked(tmp_path, [*NODES, as_read(web), pod], CRASH).verdicts == {"web": verdict}
+    assert verdicts_of(checked(tmp_path, [*NODES, as_read(web), pod], CRASH)) == {"web": verdict}
 
 
 @pytest.mark.parametrize(("free", "verdict"), [(1000, "PROVED"), (100, "REFUTED")])
@@ -141,7 +141,7 @@ def test_a_successor_gets_what_admission_has_added(tmp_path, free, verdict):
     pod = pod_of(web, "n1", tolerations=[{"key": "team", "operator": "Exists"}], **in_pool("a"))
     nodes = [*workers(1000, free, pool="a", taints=taints), worker("n3", 4000)]
 
-    assert checked(tmp_path, [*nodes, web, pod], LOST).verdicts == {"web": verdict}
+    assert verdicts_of(checked(tmp_path, [*nodes, web, pod], LOST)) == {"web": verdict}
 
 
 OWNER = {"apiVersion": "example.com/v1", "kind": "BrokerSet", "name": "broker", "controller": True, "uid": "b"}
@@ -157,7 +157,7 @@ def test_a_budget_holds_a_drain_whoever_owns_its_pods(tmp_path, owned, needed, o
 
     found = checked(tmp_path, objects, UPGRADE)
 
-    assert (found.code, found.verdicts["api"]) == (code, "PROVED")
+    assert (found.code, verdicts_of(found)["api"]) == (code, "PROVED")
     assert checked(tmp_path, objects, UPGRADE, "--accept=eviction-refused").code == 0
 
 
@@ -178,7 +178,7 @@ def test_a_namespace_only_selects_rows(tmp_path, needed, code):
 
     found = checked(tmp_path, objects, UPGRADE, "--namespace=default")
 
-    assert (found.code, found.verdicts) == (code, {"api": "PROVED"})
+    assert (found.code, verdicts_of(found)) == (code, {"api": "PROVED"})
 
 
 @pytest.mark.parametrize("kind", ["Deployment", "DaemonSet"])
@@ -193,8 +193,8 @@ def test_other_pods_keep_their_host_ports(tmp_path, kind, port, verdict):
 
     found = checked(tmp_path, objects, LOST, f"--out={tmp_path / 'out'}")
 
-    assert found.verdicts == {"web": verdict}
-    assert {command("replay", str(each))[0] for each in tmp_path.glob("out/*.json")} == ({0} if port else set())
+    assert verdicts_of(found) == {"web": verdict}
+    assert {run_command("replay", str(each)).code for each in tmp_path.glob("out/*.json")} == ({0} if port else set())
 
 
 @pytest.mark.parametrize(("size", "verdict"), [(800, "REFUTED"), (900, "PROVED")])
@@ -202,7 +202,7 @@ def test_an_added_node_gets_the_pods_of_all_daemon_sets(tmp_path, size, verdict)
     """That includes a DaemonSet of which only the pods are known."""
     objects = [*workers(1000, size), *running("web", 600, "n1"), *foreign("DaemonSet", "logs", 300, "n1")]
 
-    assert checked(tmp_path, objects, LOST).verdicts == {"web": verdict}
+    assert verdicts_of(checked(tmp_path, objects, LOST)) == {"web": verdict}
 
 
 def test_blind_spots_are_named_and_fail_nothing(tmp_path):

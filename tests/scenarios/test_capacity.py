@@ -1,9 +1,10 @@
 """The answer about capacity comes first, and survives a bound or Ctrl-C."""
 
 import pytest
+from support.harness.commands import run_command
 from support.kubernetes import builder
-from support.kubernetes.checked_dumps import checked
-from support.kubernetes.tight_clusters import command, in_pool, operated, priority_class, running, worker, workers
+from support.kubernetes.checked_dumps import checked, verdicts_of
+from support.kubernetes.tight_clusters import in_pool, operated, priority_class, running, worker, workers
 
 from clusterproof.checker.interrupts import dropped_when
 from clusterproof.checker.recovery import planning
@@ -38,7 +39,7 @@ def test_each_node_gets_its_answer(tmp_path, size, fit, left, code):
 
     assert found.code == code
     assert [(each["fit"], each["left"]["cpu"]) for each in losses(found).values()] == [(fit.value, left)] * 2
-    assert found.text.startswith("clusterproof: ")
+    assert found.err.startswith("clusterproof: ")
 
 
 def test_one_shortage_has_one_trace(tmp_path):
@@ -47,9 +48,9 @@ def test_one_shortage_has_one_trace(tmp_path):
 
     found = checked(tmp_path, objects, LOST, f"--out={tmp_path / 'out'}")
 
-    assert set(found.verdicts.values()) == {"REFUTED"}
+    assert set(verdicts_of(found).values()) == {"REFUTED"}
     assert sum(bool(each["trace"]) for each in found.data["properties"]) == 1
-    assert [command("replay", str(each))[0] for each in tmp_path.glob("out/*.json")] == [0]
+    assert [run_command("replay", str(each)).code for each in tmp_path.glob("out/*.json")] == [0]
     assert checked(tmp_path, objects, LOST, "--accept=unschedulable").code == 0
 
 

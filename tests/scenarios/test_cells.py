@@ -12,6 +12,7 @@ from xml.etree import ElementTree as ET
 import pytest
 from hypothesis import example, given, seed
 from hypothesis import strategies as st
+from support.harness.commands import Ran, run_on
 from support.harness.effort import repeated, run_seed
 from support.kubernetes.builder import apart, as_text, budget, claim, mounts, node, thing, webhook, workload
 
@@ -40,19 +41,14 @@ def blocked(name="web", **fields):
 
 
 @pytest.fixture
-def run(pytester, capsys, monkeypatch):
-    """Return a function that runs a command, and gives its JSON with the printed text and each cell's word."""
+def run(pytester, monkeypatch):
+    """Return a function that runs a command on some objects, by default on those of the last command."""
     monkeypatch.setattr(check_files, "cores", lambda: 1)
 
-    def running(words: str, *objects):
-        if objects:
-            Path("app.yaml").write_text(as_text(*objects))
-        capsys.readouterr()
-        code = main([*words.split(), "-f", "app.yaml", "--cores=1", "--try-fixes=off", "--json=out.json"])
-        found, printed = json.loads(Path("out.json").read_text()), capsys.readouterr()
-        assert found["exit_code"] == code, printed.err
-        shown = {(each["workload"], each["event"]): each["shown"] for each in found["cells"]}
-        return found | {"out": printed.out, "err": printed.err, "text": " ".join(printed.out.split()), "shown": shown}
+    def running(words: str, *objects) -> Ran:
+        ran = run_on(words, *objects) if objects else run_on(f"{words} -f app.yaml")
+        assert ran.data["exit_code"] == ran.code
+        return ran
 
     return running
 
@@ -76,7 +72,7 @@ def table(run, monkeypatch):
     flawed = [*blocked("a", pod=STAYS), *blocked("b", pod=STAYS)]
     for verdict, objects in (("PROVED", [workload("a"), workload("b")]), ("REFUTED", flawed)):
         chosen.update(dict.fromkeys(CELLS, verdict))
-        assert run("check --event upgrade --event worker-lost", *objects)["shown"] == chosen
+        assert run("check --event upgrade --event worker-lost", *objects).shown == chosen
     return chosen
 
 
@@ -101,17 +97,17 @@ def assert_outputs_show(found, words):
     cases = [*ET.parse("out.xml").iter("testcase")]
     alerts = json.loads(Path("out.sarif").read_text())["runs"][0]["results"]
 
-    assert found["exit_code"] == (1 if new else 3 if undecided else 0)
-    assert sorted(re.split("  +", each) for each in re.findall(r"(?m)^  (Deployment/.*)", found["out"])) == rows
+    assert found.code == (1 if new else 3 if undecided else 0)
+    assert sorted(re.split("  +", each) for each in re.findall(r"(?m)^  (Deployment/.*)", found.out)) == rows
     assert sorted([cell["text"] for cell in row] for row in page) == rows
     assert all((cell["story"] is not None) == ("REFUTED" in cell["text"]) for row in page for cell in row)
-    assert {(e["workload"], e["event"]) for e in found["findings"]} == {c for c in CELLS if "REFUTED" in words[c]}
+    assert {(e["workload"], e["event"]) for e in found.data["findings"]} == {c for c in CELLS if "REFUTED" in words[c]}
     for element, cells in (("failure", new), ("error", undecided)):
         assert cells_in(" ".join(each.get("name") for each in cases if each.find(element) is not None)) == cells
     assert cells_in(" ".join(each["message"]["text"] for each in alerts)) == new
-    assert cells_in(" ".join(re.findall("(?m)^::error.*", found["err"]))) == new
+    assert cells_in(" ".join(re.findall("(?m)^::error.*", found.err))) == new
     assert cells_in(" ".join(re.findall(r"(?m)^- \*\*finding.*", Path("out.md").read_text()))) == new
-    assert not (new and "Nothing changed" in found["out"])
+    assert not (new and "Nothing changed" in found.out)
 
 
 def test_every_output_agrees_with_the_table(run, table, pytester, monkeypatch):
@@ -127,9 +123,7 @@ def test_every_output_agrees_with_the_table(run, table, pytester, monkeypatch):
     @example(dict.fromkeys(CELLS, "PROVED") | {CELLS[0]: "REFUTED"}, dict.fromkeys(CELLS, "REFUTED"), [], True)
     def agrees(old, new, accept, is_released):
         table.update(old)
-        Path("old.json").write_text(
-            json.dumps(as_released(run(command)) if is_released else run(command) | {"shown": 0})
-        )
+        Path("old.json").write_text(json.dumps(as_released(run(command).data) if is_released else run(command).data))
         table.update(new)
         refuted = [cell for cell in CELLS if new[cell] == "REFUTED"]
         names = {(w, e): {*map("".join, product(("", f"{w[-1]}:"), (e, BROKEN[e])))} for w, e in refuted}
@@ -139,7 +133,7 @@ def test_every_output_agrees_with_the_table(run, table, pytester, monkeypatch):
 
         found = run(" ".join([command, files, *(f"--accept={each}" for each in accept)]))
 
-        assert found["shown"] == new
+        assert found.shown == new
         assert_outputs_show(found, new | known | accepted)
         pytester.makefile(
             ".clusterproof.yaml", json.dumps({"manifests": ["app.yaml"], "events": [*BROKEN], "accept": accept})
@@ -168,8 +162,8 @@ def test_a_refutation_without_a_cell_fails(run):
         QUOTA,
     )
 
-    assert (found["exit_code"], found["shown"]) == (1, {("Deployment/a", "rollout"): "PROVED"})
-    assert [(each["object"], each["event"]) for each in found["findings"]] == [("Deployment/b", None)]
+    assert (found.code, found.shown) == (1, {("Deployment/a", "rollout"): "PROVED"})
+    assert [(each["object"], each["event"]) for each in found.data["findings"]] == [("Deployment/b", None)]
 
 
 @pytest.mark.parametrize("command", ["check", EXPLORE])
@@ -178,11 +172,13 @@ def test_a_blocked_drain_is_the_finding_of_its_own_workload(run, command):
     found = run(
         f"{command} --event upgrade --accept a:upgrade", *blocked("a", pod=PINNED), workload("b", pod=PINNED), QUOTA
     )
-    assert [(each["name"], each["workload"]) for each in found["findings"]] == [(BROKEN["upgrade"], "Deployment/a")]
+    assert [(each["name"], each["workload"]) for each in found.data["findings"]] == [
+        (BROKEN["upgrade"], "Deployment/a")
+    ]
 
     both = *blocked("a", pod=PINNED), *blocked("b", pod=PINNED), QUOTA
     options = ("--accept a:upgrade", "--accept b:upgrade", "--accept a:upgrade --accept b:upgrade")
-    assert [run(f"{command} --event upgrade {each}", *both)["exit_code"] for each in options] == [1, 1, 0]
+    assert [run(f"{command} --event upgrade {each}", *both).code for each in options] == [1, 1, 0]
 
 
 def test_the_same_property_is_another_finding_under_another_event(run):
@@ -192,39 +188,39 @@ def test_the_same_property_is_another_finding_under_another_event(run):
     Path("out.json").rename("old.json")
     options = ("--baseline old.json", "--accept web:worker-lost", "--accept web:replicas-converge")
 
-    assert [run(f"check --workers 2 --event worker-lost {each}")["exit_code"] for each in options] == [0, 0, 0]
-    assert [run(f"check --workers 2 --event rollout {each}")["exit_code"] for each in options] == [1, 1, 0]
+    assert [run(f"check --workers 2 --event worker-lost {each}").code for each in options] == [0, 0, 0]
+    assert [run(f"check --workers 2 --event rollout {each}").code for each in options] == [1, 1, 0]
 
 
 def test_an_accepted_cell_is_not_that_of_a_neighbour_under_the_same_budget(run):
     """Charts give a budget the name of their first workload."""
     shared = thing("PodDisruptionBudget", "a", "policy/v1", spec={"selector": {}, "maxUnavailable": 0})
 
-    assert run("check --event upgrade --accept a:upgrade", workload("a"), workload("b"), shared)["exit_code"] == 1
-    assert run("check --event upgrade --accept PodDisruptionBudget/a:upgrade")["exit_code"] == 0
+    assert run("check --event upgrade --accept a:upgrade", workload("a"), workload("b"), shared).code == 1
+    assert run("check --event upgrade --accept PodDisruptionBudget/a:upgrade").code == 0
 
 
 def test_an_accepted_finding_is_not_the_first_to_stop_at(run):
     """The other cell would be UNDETERMINED, which a check file may allow."""
     command = "check --event upgrade --accept a:upgrade --stop-at-first"
 
-    assert run(command, *blocked("a"), *blocked("b"))["exit_code"] == 1
+    assert run(command, *blocked("a"), *blocked("b")).code == 1
 
 
 def test_a_baseline_without_a_table_says_what_it_may_hide(run):
     """`explore` of 0.4 wrote one finding for all events, so it must still cover them all."""
     command = "check --event worker-lost"
-    old = as_released(run(command, workload(pod=STAYS)))
+    old = as_released(run(command, workload(pod=STAYS)).data)
     for data in (old, {"findings": old["findings"]}):
         Path("old.json").write_text(json.dumps(data))
         found = run(f"{command} --baseline old.json")
 
-        assert (found["exit_code"], "may hide new ones" in found["text"]) == (0, "cells" not in data)
+        assert (found.code, "may hide new ones" in found.screen) == (0, "cells" not in data)
 
 
 def test_an_accepted_outage_is_no_accepted_cell(run):
     """A drill's entry for the same event accepts an outage, and not that the pods stay away."""
-    assert run("check --event upgrade --accept upgrade<=1h --accept any<=1h", *blocked())["exit_code"] == 1
+    assert run("check --event upgrade --accept upgrade<=1h --accept any<=1h", *blocked()).code == 1
 
 
 @pytest.mark.parametrize(("mode", "word"), [("ReadWriteOnce", "may wait"), ("ReadWriteMany", "PROVED")])
@@ -234,8 +230,8 @@ def test_only_a_volume_that_is_tied_to_a_node_lets_pods_wait(run, mode, word):
         "check --event upgrade --event worker-lost", workload(pod=mounts("data")), claim("data", accessModes=[mode])
     )
 
-    assert (found["exit_code"], [*found["shown"].values()]) == (0, ["PROVED", word])
-    assert [(e["verdict"], bool(e["excuse"])) for e in found["cells"]] == [
+    assert (found.code, [*found.shown.values()]) == (0, ["PROVED", word])
+    assert [(e["verdict"], bool(e["excuse"])) for e in found.data["cells"]] == [
         ("PROVED", False),
         ("PROVED", word != "PROVED"),
     ]
@@ -259,7 +255,7 @@ def test_a_node_that_is_only_too_small_lets_no_pod_wait(run, other, pod, word):
     Path("nodes.yaml").write_text(as_text(*(node(name, size={"cpu": 4, **size}) for name, size in sizes.items())))
     web = workload("web", {"resources": {"limits": {"memory": "4Gi", GPU: 2}}}, pod=pod)
 
-    assert [*run("check --event worker-lost --nodes nodes.yaml", web)["shown"].values()] == [word]
+    assert [*run("check --event worker-lost --nodes nodes.yaml", web).shown.values()] == [word]
 
 
 def test_a_likely_leader_limits_only_its_own_cell(run):
@@ -279,14 +275,14 @@ def test_a_likely_leader_limits_only_its_own_cell(run):
         workload("other", pod={"volumes": [{"name": "logs", "hostPath": {"path": "/logs", "type": "Directory"}}]}),
     )
 
-    assert {cell: word for cell, word in found["shown"].items() if word != "PROVED"} == {
+    assert {cell: word for cell, word in found.shown.items() if word != "PROVED"} == {
         ("Deployment/likely", "control-plane-away"): "PROVED, but",
         ("Deployment/flagged", "control-plane-away"): "PROVED, but",
         ("Deployment/declared", "control-plane-away"): "REFUTED",
     }
-    assert "but flagged is assumed" in found["text"]
-    assert "likely might exit while the API server is down" in found["text"]
-    assert "mount" not in found["text"]
+    assert "but flagged is assumed" in found.screen
+    assert "likely might exit while the API server is down" in found.screen
+    assert "mount" not in found.screen
 
 
 def test_named_properties_do_not_replace_recovery_silently(run):
@@ -294,9 +290,9 @@ def test_named_properties_do_not_replace_recovery_silently(run):
     Path("app.yaml").write_text(as_text(*blocked()))
     Path("own.yaml").write_text("events: [upgrade]\nproperties: [no-double-binding]")
     found = run("check own.yaml --strict")
-    assert found["exit_code"] == 0
-    assert "PROVED means only that no-double-binding holds if one event happens" in found["text"]
-    assert 'add "recovery"' in found["text"]
+    assert found.code == 0
+    assert "PROVED means only that no-double-binding holds if one event happens" in found.screen
+    assert 'add "recovery"' in found.screen
 
     with warnings.catch_warnings(record=True, action="error") as caught:
         check(system_from(manifests="app.yaml", events=["upgrade"], properties=["no-double-binding"]))
@@ -310,7 +306,7 @@ def test_a_long_table_counts_the_rows_that_need_no_attention(run):
     name = "a-very-long-name-" * 3 + "x"
     others = [workload(f"w{number}") for number in range(15)]
     found = run("check --event all --stop-at-first", *blocked(name), *others)
-    (lines,) = (each.splitlines() for each in found["out"].split("\n\n") if "15 other workloads" in each)
+    (lines,) = (each.splitlines() for each in found.out.split("\n\n") if "15 other workloads" in each)
 
     assert [line.split()[0] for line in lines] == ["container-", "rollout", "Deployment/a-very-...-name-x", "15"]
     assert max(map(len, lines)) <= 100
@@ -323,7 +319,7 @@ def test_a_workload_that_was_not_read_is_not_called_gone(run, capsys):
 
     found = run("check --event upgrade --baseline old.json", *blocked("a", replicas=-1), workload("b"))
 
-    assert (found["exit_code"], "gone" in found["text"]) == (2, False)
+    assert (found.code, "gone" in found.screen) == (2, False)
     assert main(["check", "-f", "app.yaml", "--event=upgrade", "--workload=a"]) == 2
     assert "spec.replicas" in capsys.readouterr().err
 
@@ -332,7 +328,7 @@ def test_a_workload_that_was_not_read_is_not_called_gone(run, capsys):
 def test_a_webhook_without_its_service_is_named_if_it_can_block_pods(run, policy, is_shown):
     """That it answers is an assumption which users can check; one that fails open needs -v."""
     found = run("check --event rollout", workload(), webhook("missing", failurePolicy=policy))
-    assert ("policy.example.com" in found["text"]) is is_shown
+    assert ("policy.example.com" in found.screen) is is_shown
 
 
 def test_only_sentences_have_short_names(run):
@@ -344,12 +340,12 @@ def test_only_sentences_have_short_names(run):
     alone = run("check --event upgrade", *within("shop", blocked()))
     twice = run("check --event upgrade", *within("shop", blocked()), *within("blog", blocked()))
 
-    assert "REFUTED drain-is-not-blocked Deployment/shop/web " in alone["text"]
-    assert "Deployment/shop/web REFUTED" in alone["text"]
-    assert "fix PodDisruptionBudget/shop/web: " in alone["text"]
-    assert "PodDisruptionBudget web " in alone["text"]
-    assert "PodDisruptionBudget/shop/web " in alone["findings"][0]["text"]
-    assert "PodDisruptionBudget web" not in twice["text"]
+    assert "REFUTED drain-is-not-blocked Deployment/shop/web " in alone.screen
+    assert "Deployment/shop/web REFUTED" in alone.screen
+    assert "fix PodDisruptionBudget/shop/web: " in alone.screen
+    assert "PodDisruptionBudget web " in alone.screen
+    assert "PodDisruptionBudget/shop/web " in alone.data["findings"][0]["text"]
+    assert "PodDisruptionBudget web" not in twice.screen
 
 
 def test_verbose_output_gives_abbreviated_names_in_full(run):
@@ -358,14 +354,14 @@ def test_verbose_output_gives_abbreviated_names_in_full(run):
 
     found = run("check --event all -v", workload(name))
 
-    assert f"-grafana is Deployment/{name}" in found["text"]
+    assert f"-grafana is Deployment/{name}" in found.screen
 
 
 def test_an_undetermined_cell_names_the_bound_to_raise(run):
     """The reason says what to do, whatever room the next commands leave."""
     found = run("check --event upgrade --bound states=2", workload())
 
-    assert "To search further, set a higher --bound states=N." in found["text"]
+    assert "To search further, set a higher --bound states=N." in found.screen
 
 
 def test_known_cells_are_explained(run):
@@ -374,4 +370,7 @@ def test_known_cells_are_explained(run):
     Path("out.json").rename("old.json")
     second = run("check --event upgrade --baseline old.json")
 
-    assert ["known A known finding is in the baseline" in each["text"] for each in (first, second)] == [False, True]
+    assert ["known A known finding is in the baseline" in each.screen for each in (first, second)] == [
+        False,
+        True,
+    ]

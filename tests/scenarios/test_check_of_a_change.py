@@ -6,11 +6,11 @@ import ast
 import json
 import subprocess
 from pathlib import Path
-from typing import Any
 
 import attrs
 import pytest
 from support.harness.checkout import Checkout, parse
+from support.harness.commands import run_on
 from support.kubernetes.builder import (
     Object,
     app,
@@ -38,6 +38,8 @@ from clusterproof.checker.inputs.targets.subject import Preparation
 from clusterproof.checker.recovery.group_keys import GroupKeys
 from clusterproof.checker.recovery.plan import EventPlan, WorkloadGroup
 from clusterproof.checker.recovery.planning import events_subject
+
+pytestmark = pytest.mark.usefixtures("in_empty_folder")
 
 Objects = list[Object | str]
 
@@ -105,11 +107,6 @@ CHANGED: dict[str, tuple[Objects, Objects]] = {
 }
 
 
-@pytest.fixture(autouse=True)
-def _empty_folder(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> None:
-    monkeypatch.chdir(tmp_path)
-
-
 def plan_of(objects: Objects) -> EventPlan:
     """Return the plan for all events."""
     request = Request(manifests=("a",), texts={"a": as_text(*objects)}, events=("all",))
@@ -122,18 +119,11 @@ def keys_of_web(objects: Objects) -> list[bytes]:
     return [GroupKeys(plan).of(each) for each in plan.groups if "Deployment/web" in each.workloads]
 
 
-def checked(objects: Objects, *words: str) -> tuple[int, Any]:
-    """Return the exit code and the cells of a check."""
-    Path("app.yaml").write_text(as_text(*objects))
-    code = main(["check", "-f", "app.yaml", "--cores=1", "--try-fixes=off", "--json=out.json", *words])
-    return code, json.loads(Path("out.json").read_text())["cells"]
-
-
 def compared(old: Objects, new: Objects, *words: str) -> tuple[int, dict[str, str]]:
     """Return the exit code of a change, and what each workload reads under `upgrade`."""
     Path("old.yaml").write_text(as_text(*old))
-    code, cells = checked(new, "--from=old.yaml", "--event=upgrade", *words)
-    return code, {each["workload"].partition("/")[2]: each["shown"] for each in cells}
+    ran = run_on(["check", "--from=old.yaml", "--event=upgrade", *words], *new)
+    return ran.code, {each["workload"].partition("/")[2]: each["shown"] for each in ran.data["cells"]}
 
 
 def commit() -> None:
@@ -155,7 +145,8 @@ def test_the_key_has_what_can_change_a_cell(name: str) -> None:
 def test_one_key_means_the_same_cells(name: str) -> None:
     """The whole check of both versions agrees where `--from` would search nothing."""
     old, new = (
-        [e for e in checked(each, "--event=all")[1] if e["workload"] == "Deployment/web"] for each in SAME[name]
+        [e for e in run_on("check --event=all", *each).data["cells"] if e["workload"] == "Deployment/web"]
+        for each in SAME[name]
     )
 
     assert keys_of_web(SAME[name][0]) == keys_of_web(SAME[name][1])
@@ -229,7 +220,7 @@ def test_an_expired_acceptance_is_an_old_finding() -> None:
     marks = said(accept="drain-is-not-blocked until 2020-01-01")
     old, new = [workload(marks=marks), BLOCKING], [workload("web", requests(cpu="100m"), marks=marks), BLOCKING]
 
-    assert (compared(old, old)[0], compared(old, new)[0], checked(new, "--event=upgrade")[0]) == (0, 0, 1)
+    assert (compared(old, old)[0], compared(old, new)[0], run_on("check --event=upgrade", *new).code) == (0, 0, 1)
 
 
 @pytest.mark.slow
@@ -239,20 +230,22 @@ def test_other_nodes_are_a_change() -> None:
     Path("app.yaml").write_text(as_text(workload(pod={"nodeSelector": {"disk": "ssd"}})))
     Path("nodes.yaml").write_text(as_text(node("a", {"disk": "ssd"}), node("b", {"disk": "ssd"})))
     commit()
-    assert checked([Path("app.yaml").read_text()], *words)[1][0]["unchanged"]
+    assert run_on(["check", *words], Path("app.yaml").read_text()).data["cells"][0]["unchanged"]
 
     Path("nodes.yaml").write_text(as_text(node("a"), node("b")))
-    assert checked([Path("app.yaml").read_text()], *words)[0] == 1
+    assert run_on(["check", *words], Path("app.yaml").read_text()).code == 1
 
 
 @pytest.mark.slow
-def test_after_a_broken_revision_all_is_new(capsys: pytest.CaptureFixture[str]) -> None:
+def test_after_a_broken_revision_all_is_new() -> None:
     """The report says why."""
     Path("app.yaml").write_text("{")
     commit()
 
-    assert checked([WEB, BLOCKING], "--from=HEAD", "--event=upgrade")[0] == 1
-    assert "Every finding counts as new" in capsys.readouterr().out
+    ran = run_on("check --from=HEAD --event=upgrade", WEB, BLOCKING)
+
+    assert ran.code == 1
+    assert "Every finding counts as new" in ran.out
 
 
 @pytest.mark.slow
@@ -269,6 +262,6 @@ def test_an_absolute_path_is_not_compared_with_itself() -> None:
 def test_the_comment_says_if_recovery_was_not_asked() -> None:
     """Otherwise its headline would vouch for a drain that hangs."""
     Path("old.yaml").write_text(as_text(WEB))
-    checked([WEB, BLOCKING], "--from=old.yaml", "--event=upgrade", "--property=replicas-converge", "--comment=out.md")
+    run_on("check --from=old.yaml --event=upgrade --property=replicas-converge --comment=out.md", WEB, BLOCKING)
 
     assert "covers only replicas-converge" in Path("out.md").read_text()

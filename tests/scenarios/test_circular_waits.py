@@ -7,6 +7,7 @@ from pathlib import Path
 
 import attrs
 import pytest
+from support.harness.commands import Ran, run_on
 from support.kubernetes.builder import app, as_text, budget, env, init, probe, said, webhook, workload
 
 from clusterproof.checker.cli import main
@@ -14,7 +15,7 @@ from clusterproof.checker.inputs.clusters.events.catalogue import CHECKED_EVENTS
 from clusterproof.checker.recovery import large_searches, proving
 from clusterproof.testing import system_from
 
-pytestmark = pytest.mark.slow
+pytestmark = [pytest.mark.slow, pytest.mark.usefixtures("in_empty_folder")]
 
 RESTART = "all-pods-restart"
 HEADLESS = {"clusterIP": "None"}
@@ -49,43 +50,33 @@ FLAWS = {
 }
 
 
-@pytest.fixture
-def run(tmp_path, monkeypatch, capsys):
-    """Return a function that runs a command on some objects, and gives its exit code, its cells and its screen."""
-    monkeypatch.chdir(tmp_path)
-
-    def running(words: str, *objects):
-        Path("app.yaml").write_text(as_text(*objects))
-        code = main([*words.split(), "-f", "app.yaml", "--cores", "1", "--json", "out.json"])
-        cells = json.loads(Path("out.json").read_text()).get("cells", ())
-        shown = {(each["workload"].partition("/")[2], each["event"]): each["shown"] for each in cells}
-        return code, shown, " ".join(capsys.readouterr().out.split())
-
-    return running
+def table(ran: Ran) -> dict[tuple[str, str], str]:
+    """Return what each cell reads, by its workload without the kind, and its event."""
+    return {(name.partition("/")[2], event): word for (name, event), word in ran.shown.items()}
 
 
 @pytest.mark.parametrize("flaw", FLAWS)
-def test_a_finding_has_its_circle_and_a_proved_fix(run, flaw):
+def test_a_finding_has_its_circle_and_a_proved_fix(flaw):
     """The screen and the picture say what closes the circle, the fix is proved, and the trace replays."""
     event, objects, words = FLAWS[flaw]
 
-    code, _, screen = run(f"check --event {event} --out found", *objects)
+    ran = run_on(f"check --event {event} --out found --try-fixes auto", *objects)
 
-    assert code == 1
-    assert words in screen
+    assert ran.code == 1
+    assert words in ran.screen
     assert words in " ".join(min(Path("found").glob("*.md")).read_text().split())
     change = "these changes" if flaw in ("both", "lock in order") else "this change"
-    assert f"With {change}, replicas-converge is PROVED" in screen
+    assert f"With {change}, replicas-converge is PROVED" in ran.screen
     assert main(["replay", str(min(Path("found").glob("*.json")))]) == 0
 
 
 @pytest.mark.parametrize("flaw", ["quorum", "own Service", "init containers", "webhook", "lock with a standby"])
-def test_the_search_needs_no_simulator(run, flaw, monkeypatch):
+def test_the_search_needs_no_simulator(flaw, monkeypatch):
     """The search refutes each flaw by itself."""
     monkeypatch.setattr(proving, "played_alone", lambda *_: ())
     event, objects, _ = FLAWS[flaw]
 
-    assert set(run(f"check --event {event} --try-fixes off", *objects)[1].values()) == {"REFUTED"}
+    assert set(table(run_on(f"check --event {event}", *objects)).values()) == {"REFUTED"}
 
 
 @pytest.mark.parametrize(
@@ -99,24 +90,24 @@ def test_the_search_needs_no_simulator(run, flaw, monkeypatch):
     ],
     ids=["a circle", "a chain", "its own webhook", "another's webhook", "a need and a webhook"],
 )
-def test_all_restarts_only_circles(run, objects, asked):
+def test_all_restarts_only_circles(objects, asked):
     """`--event all` loses all pods of the workloads on a cycle, and of no others."""
-    _, cells, _ = run("explore --event all --examples 1 --seed 1 --database none --try-fixes off", *objects)
+    cells = table(run_on("explore --event all --examples 1 --seed 1 --database none", *objects))
 
     assert {row: word for (row, event), word in cells.items() if event == RESTART} == dict.fromkeys(asked, "REFUTED")
 
 
-def test_an_added_search_that_is_too_large_fails_nothing(run, monkeypatch):
+def test_an_added_search_that_is_too_large_fails_nothing(monkeypatch):
     """The cell says that it was only simulated, unless the event is named."""
     monkeypatch.setattr(large_searches, "MAX_ADDED_STATES", 10)
     sound = members("quorum: readiness", podManagementPolicy="Parallel")
 
-    code, cells, screen = run("check --event all --junit out.xml", sound)
+    ran = run_on("check --event all --junit out.xml", sound)
 
-    assert (code, cells["db", RESTART]) == (0, "simulated")
+    assert (ran.code, table(ran)["db", RESTART]) == (0, "simulated")
     assert '<skipped message="only simulated' in Path("out.xml").read_text()
-    assert f"To run the full search, add --event {RESTART}." in screen
-    assert run(f"check --event {RESTART}", sound)[1] == {("db", RESTART): "PROVED"}
+    assert f"To run the full search, add --event {RESTART}." in ran.screen
+    assert table(run_on(f"check --event {RESTART}", sound)) == {("db", RESTART): "PROVED"}
 
 
 @pytest.mark.parametrize(
@@ -127,15 +118,17 @@ def test_an_added_search_that_is_too_large_fails_nothing(run, monkeypatch):
         ({"replicas": 1, "service": HEADLESS}, "db", "publishNotReadyAddresses"),
     ],
 )
-def test_a_guess_says_what_to_paste(run, fields, line, fix):
+def test_a_guess_says_what_to_paste(fields, line, fix):
     """A guess refutes only once its line is pasted, and `nothing` ends it."""
-    code, cells, screen = run("check --event upgrade", members(**fields))
+    ran = run_on("check --event upgrade", members(**fields))
 
-    assert (code, cells) == (0, {("db", "upgrade"): "PROVED, but"})
-    assert f'clusterproof/needs: "{line}: readiness"' in screen
-    assert fix in screen
-    assert run(f"check --event {RESTART} --try-fixes off", members(f"{line}: readiness", **fields))[0] == 1
-    assert run("check --event upgrade", members(f"{line}: nothing", **fields))[1] == {("db", "upgrade"): "PROVED"}
+    assert (ran.code, table(ran)) == (0, {("db", "upgrade"): "PROVED, but"})
+    assert f'clusterproof/needs: "{line}: readiness"' in ran.screen
+    assert fix in ran.screen
+    assert run_on(f"check --event {RESTART}", members(f"{line}: readiness", **fields)).code == 1
+    assert table(run_on("check --event upgrade", members(f"{line}: nothing", **fields))) == {
+        ("db", "upgrade"): "PROVED"
+    }
 
 
 @pytest.mark.parametrize(
@@ -143,17 +136,17 @@ def test_a_guess_says_what_to_paste(run, fields, line, fix):
     [{"podManagementPolicy": "Parallel"}, {"container": env(SEEDS="db-0.db")}, {"container": JOINS | env(USER="db")}],
     ids=["mended", "a probe of a socket", "only a namesake"],
 )
-def test_no_guess_without_signs(run, fields):
+def test_no_guess_without_signs(fields):
     """Other StatefulSets get a plain proof."""
-    assert run(f"check --event {RESTART}", members(**fields))[1] == {("db", RESTART): "PROVED"}
+    assert table(run_on(f"check --event {RESTART}", members(**fields))) == {("db", RESTART): "PROVED"}
 
 
-def test_standbys_are_no_finding_unless_a_budget_counts_them(run):
+def test_standbys_are_no_finding_unless_a_budget_counts_them():
     """One ready pod is all that a lock allows, so a budget that keeps one blocks each drain of the holder."""
     sound = locked(replicas=2, strategy=RECREATE)
 
-    assert run("check --event upgrade", sound)[0] == 0
-    assert run("check --event upgrade --try-fixes off", sound, budget(minAvailable=1))[0] == 1
+    assert run_on("check --event upgrade", sound).code == 0
+    assert run_on("check --event upgrade", sound, budget(minAvailable=1)).code == 1
 
 
 def test_any_pod_may_hold_the_lock_at_first():
@@ -164,9 +157,9 @@ def test_any_pod_may_hold_the_lock_at_first():
     assert {tuple(p for p, pod in c.pods.items() if pod.ready) for c in states} == {(f"web-{n}",) for n in range(3)}
 
 
-def test_the_drill_follows_a_lock(run):
+def test_the_drill_follows_a_lock():
     """It reports the rollout that hangs, misses no standby, and proposes no rolling update as a fix."""
-    flawed, sound = (run("drill", locked(replicas=2, **each))[2] for each in ({}, {"strategy": RECREATE}))
+    flawed, sound = (run_on("drill", locked(replicas=2, **each)).screen for each in ({}, {"strategy": RECREATE}))
 
     assert "holds the lock" in flawed
     assert "missing-replicas" not in flawed + sound
@@ -174,29 +167,29 @@ def test_the_drill_follows_a_lock(run):
 
 
 @pytest.mark.parametrize(("fault", "word"), [("exceed-memory-limit", "UNDETERMINED"), ("crash-container", "PROVED")])
-def test_an_event_that_cannot_happen_proves_nothing(run, monkeypatch, fault, word):
+def test_an_event_that_cannot_happen_proves_nothing(monkeypatch, fault, word):
     """A new entry of the catalogue is UNDETERMINED if it lets a pod exceed a limit that it does not have."""
     monkeypatch.setitem(
         CHECKED_EVENTS, "new", attrs.evolve(CHECKED_EVENTS["container-crash"], name="new", starts=(fault,))
     )
 
-    assert run("check --event new", workload())[1] == {("web", "new"): word}
+    assert table(run_on("check --event new", workload())) == {("web", "new"): word}
 
 
-def test_an_event_judges_only_its_own_properties(run):
+def test_an_event_judges_only_its_own_properties():
     """A crash loop after a lost worker says nothing about the control plane."""
     objects = app("a", needs="b: start"), app("b", needs="a: start")
     events = "--event worker-lost --event control-plane-away --set dependencies=on --workers 1"
 
-    code, _, _ = run(f"check {events} --try-fixes off --stop-at-first", *objects)
+    code = run_on(f"check {events} --stop-at-first", *objects).code
 
     verdicts = (each["properties"] for each in json.loads(Path("out.json").read_text())["cells"])
     assert code == 1
     assert {name for each in verdicts for name in each if each[name] == "REFUTED"} == {"replicas-converge"}
 
 
-def test_peers_need_no_port_of_their_service(run):
+def test_peers_need_no_port_of_their_service():
     """A Service that only lists the peers may name a port on which nothing listens."""
     sound = members("db: readiness", 1, container=JOINS | env(PORT="81"))
 
-    assert run(f"check --event {RESTART}", sound)[1] == {("db", RESTART): "PROVED"}
+    assert table(run_on(f"check --event {RESTART}", sound)) == {("db", RESTART): "PROVED"}

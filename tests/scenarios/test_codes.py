@@ -6,6 +6,7 @@ import json
 from pathlib import Path
 
 import pytest
+from support.harness.commands import run_on
 from support.kubernetes.builder import apart, app, as_text, budget, claim, mounts, quota, said
 from support.kubernetes.drills import drill_cells
 
@@ -25,22 +26,9 @@ ON_A_DISK = as_text(app("web", MOUNT, replicas=1, pod=mounts("data")), claim("da
 """Its rollout hangs on Multi-Attach."""
 
 
-@pytest.fixture
-def in_empty_folder(tmp_path, monkeypatch):
-    """Work in an empty folder."""
-    monkeypatch.chdir(tmp_path)
-
-
-@pytest.fixture
-def run(capsys):
-    """Return a function that runs a command on some manifests, and returns its exit code and its screen as one line."""
-
-    def ran(manifests, *words, command="check"):
-        Path("all.yaml").write_text(manifests)
-        code = main([command, "-f", "all.yaml", "--cores=1", "--try-fixes=off", "--json=out.json", *words])
-        return code, " ".join("".join(capsys.readouterr()).split())
-
-    return ran
+def run(manifests, *words, command="check"):
+    """Run a command on some manifests."""
+    return run_on([command, *words], manifests)
 
 
 def found_codes():
@@ -55,14 +43,14 @@ def test_the_diagnoses_use_the_codes_of_the_drill():
 
 
 @pytest.mark.parametrize("command", ["check", "explore"])
-def test_every_output_has_the_code(run, command):
+def test_every_output_has_the_code(command):
     """The name of the property stays where it was."""
-    code, screen = run(ON_A_DISK, "--event=rollout", "--sarif=out.sarif", "--junit=out.xml", command=command)
+    ran = run(ON_A_DISK, "--event=rollout", "--sarif=out.sarif", "--junit=out.xml", command=command)
 
     [finding] = json.loads(Path("out.json").read_text())["findings"]
     [result] = json.loads(Path("out.sarif").read_text())["runs"][0]["results"]
-    assert code == 1
-    assert "code multi-attach" in screen
+    assert ran.code == 1
+    assert "code multi-attach" in ran.said
     assert (finding["name"], finding["cause"]) == ("replicas-converge", "replicas-converge")
     assert finding["codes"] == ["multi-attach"]
     assert result["ruleId"] == "replicas-converge"
@@ -96,32 +84,32 @@ def test_an_unknown_code_gets_a_hint(capsys):
         ("unknown-cause", 2),
     ],
 )
-def test_both_commands_accept_by_code(run, entry, exit_code):
+def test_both_commands_accept_by_code(entry, exit_code):
     """An entry accepts only its own cause of its own object, until it expires."""
-    assert run(ON_A_DISK, "--event=rollout", f"--accept={entry}")[0] == exit_code
+    assert run(ON_A_DISK, "--event=rollout", f"--accept={entry}").code == exit_code
     if "converge" not in entry:
         assert drill_cells("rollout", ON_A_DISK, options=f"{ZONAL} '--accept={entry}'").code == exit_code
 
 
 def test_an_annotation_accepts_by_code_in_a_test():
     """`drill` returns the accepted finding."""
-    Path("all.yaml").write_text(
+    Path("app.yaml").write_text(
         as_text(
             app("web", MOUNT, replicas=1, marks=said(accept="multi-attach"), pod=mounts("data")),
             claim("data", accessModes=["ReadWriteOnce"]),
         )
     )
 
-    [found] = drill("all.yaml", events=["rollout"], settings={"storage_classes": "default=zonal"})
+    [found] = drill("app.yaml", events=["rollout"], settings={"storage_classes": "default=zonal"})
 
     assert (found.code, found.is_accepted) == ("multi-attach", True)
 
 
 def test_a_check_file_accepts_by_code_in_pytest(pytester):
     """The cell is an expected failure."""
-    (pytester.path / "all.yaml").write_text(ON_A_DISK)
+    (pytester.path / "app.yaml").write_text(ON_A_DISK)
     (pytester.path / "clusterproof.yaml").write_text(
-        "sources: [all.yaml]\nevents: rollout\naccept: 'web:multi-attach'\ndrill: {events: rollout}"
+        "sources: [app.yaml]\nevents: rollout\naccept: 'web:multi-attach'\ndrill: {events: rollout}"
     )
 
     outcomes = pytester.runpytest_inprocess("clusterproof.yaml").parseoutcomes()
@@ -129,37 +117,37 @@ def test_a_check_file_accepts_by_code_in_pytest(pytester):
     assert (outcomes.get("xfailed"), outcomes.get("failed")) == (1, None)
 
 
-def test_the_same_property_still_fails_for_another_cause(run):
+def test_the_same_property_still_fails_for_another_cause():
     """The quota blocks the rollout, and the pods' rule keeps them from the only worker that is left."""
     manifests = as_text(app(replicas=2, pod=apart()), quota({"pods": "2"}))
     events = "--event=rollout", "--event=worker-lost", "--workers=2"
 
-    code, _ = run(manifests, *events, "--accept=web:pod-refused")
+    code = run(manifests, *events, "--accept=web:pod-refused").code
 
     assert code == 1
     assert found_codes()["Deployment/web", "rollout"] == ["pod-refused"]
     assert "unschedulable" in found_codes()["Deployment/web", "worker-lost"]
 
 
-def test_a_finding_with_two_causes_needs_both_codes(run):
+def test_a_finding_with_two_causes_needs_both_codes():
     """Of two new pods, one fits no node, and the quota refuses the other."""
     surge = {"rollingUpdate": {"maxSurge": 2, "maxUnavailable": 0}}
     manifests = as_text(app(replicas=2, strategy=surge, pod=apart()), quota({"pods": "3"}))
     words = "--event=rollout", "--workers=2", "--accept=web:pod-refused"
 
-    code, screen = run(manifests, *words)
+    ran = run(manifests, *words)
 
-    assert code == 1
-    assert "not accepted: you accept pod-refused, but the finding is also caused by unschedulable" in screen
-    assert run(manifests, *words, "--accept=web:unschedulable")[0] == 0
+    assert ran.code == 1
+    assert "not accepted: you accept pod-refused, but the finding is also caused by unschedulable" in ran.said
+    assert run(manifests, *words, "--accept=web:unschedulable").code == 0
 
 
-def test_the_report_says_that_an_accepted_cause_may_hide_another(run):
+def test_the_report_says_that_an_accepted_cause_may_hide_another():
     """The quota refuses the pod that would wait for the disk."""
-    code, screen = run(as_text(ON_A_DISK, quota({"pods": "1"})), "--event=rollout", "--accept=web:pod-refused")
+    ran = run(as_text(ON_A_DISK, quota({"pods": "1"})), "--event=rollout", "--accept=web:pod-refused")
 
-    assert code == 0
-    assert "(as pod-refused; only the first cause is reported, so there may be others)" in screen
+    assert ran.code == 0
+    assert "(as pod-refused; only the first cause is reported, so there may be others)" in ran.said
 
 
 @pytest.mark.parametrize(
@@ -172,7 +160,7 @@ def test_the_report_says_that_an_accepted_cause_may_hide_another(run):
         (as_text(app(replicas=2), budget(minAvailable=1)), ["--fault=crash-container=2"], "unknown-cause"),
     ],
 )
-def test_an_outage_has_the_code_of_its_cause(run, manifests, words, expected):
+def test_an_outage_has_the_code_of_its_cause(manifests, words, expected):
     """Two crashes of two pods are nothing that the drill plays."""
     run(manifests, "--property=service-available", *words)
 

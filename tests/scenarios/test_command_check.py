@@ -5,22 +5,20 @@ The scopes are small; other scenarios prove the complete example.
 
 from __future__ import annotations
 
-import json
 from pathlib import Path
 from typing import Any
 
 import pytest
+from support.harness.commands import run_command
 
 from clusterproof.checker.cli import main
+
+pytestmark = pytest.mark.usefixtures("in_empty_folder")
 
 SMALL = ("--fault", "stop-control-plane=0", "--slicing", "off")
 NO_FAULTS = ("--fault", "stop-control-plane=0", "--fault", "crash-container=0", "--slicing", "off")
 
-
-def run_of(path: Path, *words: str) -> tuple[int, dict[str, Any]]:
-    """Return the exit code and the JSON of a check."""
-    code = main(["check", *words, "--try-fixes=off", "--json", str(path / "run.json")])
-    return code, json.loads((path / "run.json").read_text())
+CHECK = ("check", "--try-fixes=off", "--json=run.json")
 
 
 def printed(capsys: pytest.CaptureFixture[str]) -> str:
@@ -61,10 +59,9 @@ def test_the_report_says_what_was_checked(capsys: pytest.CaptureFixture[str]) ->
 def test_the_mapped_worker_is_a_single_point_of_failure(tmp_path: Path, capsys: pytest.CaptureFixture[str]) -> None:
     """Losing one worker refutes both claims of entry-point-reachable in one step each, and both traces replay."""
     words = (*NO_FAULTS, "--fault", "crash-node=1", "--property", "entry-point-reachable", "--bound", "depth=1")
-    code, data = run_of(tmp_path, *words, "--out", str(tmp_path))
-    capsys.readouterr()
+    ran = run_command(*CHECK, *words, "--out", str(tmp_path))
 
-    assert (code, verdicts(data, "entry-point-reachable")) == (1, {"REFUTED"})
+    assert (ran.code, verdicts(ran.data, "entry-point-reachable")) == (1, {"REFUTED"})
     traces = sorted(tmp_path.glob("entry*.json"))
     assert len(traces) == 2
     for path in traces:
@@ -73,34 +70,34 @@ def test_the_mapped_worker_is_a_single_point_of_failure(tmp_path: Path, capsys: 
 
 
 @pytest.mark.slow
-def test_a_bound_makes_it_undetermined(tmp_path: Path) -> None:
+def test_a_bound_makes_it_undetermined() -> None:
     """A check that stops at a bound on states is UNDETERMINED, names the bound, and ends with exit code 3."""
     words = ("--fault", "crash-node=1", "--property", "replicas-converge", "--bound", "states=100", "--slicing", "off")
-    code, data = run_of(tmp_path, *words)
+    ran = run_command(*CHECK, *words)
 
-    assert (code, verdicts(data, "replicas-converge"), data["exhaustive"]) == (3, {"UNDETERMINED"}, False)
-    assert "the bound of 100 states" in data["properties"][0]["reason"]
+    assert (ran.code, verdicts(ran.data, "replicas-converge"), ran.data["exhaustive"]) == (3, {"UNDETERMINED"}, False)
+    assert "the bound of 100 states" in ran.data["properties"][0]["reason"]
 
 
 @pytest.mark.slow
-def test_a_bound_covers_the_search_for_initial_states(tmp_path: Path, capsys: pytest.CaptureFixture[str]) -> None:
+def test_a_bound_covers_the_search_for_initial_states() -> None:
     """If a bound is reached before all initial states are known, nothing is proved, and the report says why."""
-    code, data = run_of(tmp_path, *NO_FAULTS, "--property", "node-capacity", "--bound", "states=50")
-    text = printed(capsys)
+    ran = run_command(*CHECK, *NO_FAULTS, "--property", "node-capacity", "--bound", "states=50")
+    text = ran.screen
 
-    assert (code, verdicts(data, "node-capacity")) == (3, {"UNDETERMINED"})
+    assert (ran.code, verdicts(ran.data, "node-capacity")) == (3, {"UNDETERMINED"})
     assert "the bound of 50 states, reached during the search for the initial states" in text
 
 
 @pytest.mark.slow
-def test_a_property_that_was_asked_for_and_cannot_be_checked_is_vacuous(tmp_path: Path) -> None:
+def test_a_property_that_was_asked_for_and_cannot_be_checked_is_vacuous() -> None:
     """A property that is selected by name but needs an action outside of the
     scope is UNDETERMINED, and not left out.
     """
-    code, data = run_of(tmp_path, *NO_FAULTS, "--property", "drain-terminates")
+    ran = run_command(*CHECK, *NO_FAULTS, "--property", "drain-terminates")
 
-    assert (code, verdicts(data, "drain-terminates")) == (3, {"UNDETERMINED"})
-    assert all("needs drain" in one["reason"] for one in data["properties"])
+    assert (ran.code, verdicts(ran.data, "drain-terminates")) == (3, {"UNDETERMINED"})
+    assert all("needs drain" in one["reason"] for one in ran.data["properties"])
 
 
 @pytest.mark.slow
@@ -148,27 +145,27 @@ def test_manifests_with_nothing_to_check_are_refused(tmp_path: Path, capsys: pyt
 
 @pytest.mark.slow
 @pytest.mark.parametrize("name", ["config-map-trap", "config_map_trap", "anti-affinity"])
-def test_the_other_examples_can_be_checked(tmp_path: Path, name: str) -> None:
+def test_the_other_examples_can_be_checked(name: str) -> None:
     """Each built-in cluster can be named with dashes or underscores."""
     words = (name, *NO_FAULTS, "--property", "node-capacity", "--bound", "states=2000")
 
-    assert run_of(tmp_path, *words)[0] in (0, 3)
+    assert run_command(*CHECK, *words).code in (0, 3)
 
 
 @pytest.mark.slow
-def test_some_placements_prove_nothing(tmp_path: Path) -> None:
+def test_some_placements_prove_nothing() -> None:
     """With sampled placements nothing is PROVED, but violations are still REFUTED."""
-    code, data = run_of(tmp_path, "--start", "sampled", *NO_FAULTS, "--property", "node-capacity")
+    ran = run_command(*CHECK, "--start", "sampled", *NO_FAULTS, "--property", "node-capacity")
 
-    assert code == 3
-    assert verdicts(data, "node-capacity") == {"UNDETERMINED"}
-    assert "placements, which are not all" in data["properties"][0]["reason"]
+    assert ran.code == 3
+    assert verdicts(ran.data, "node-capacity") == {"UNDETERMINED"}
+    assert "placements, which are not all" in ran.data["properties"][0]["reason"]
 
-    code, data = run_of(
-        tmp_path, "--start", "sampled", *NO_FAULTS, "--fault", "crash-node=1", "--property", "entry-point-reachable"
+    ran = run_command(
+        *CHECK, "--start", "sampled", *NO_FAULTS, "--fault", "crash-node=1", "--property", "entry-point-reachable"
     )
 
-    assert (code, verdicts(data, "entry-point-reachable")) == (1, {"REFUTED"})
+    assert (ran.code, verdicts(ran.data, "entry-point-reachable")) == (1, {"REFUTED"})
 
 
 LARGE = """\
@@ -194,14 +191,17 @@ spec:
     ],
 )
 def test_the_size_of_the_nodes_is_shown_and_may_be_set(
-    size: tuple[str, ...], shown: str, verdict: str, tmp_path: Path, capsys: pytest.CaptureFixture[str]
+    size: tuple[str, ...],
+    shown: str,
+    verdict: str,
+    tmp_path: Path,
 ) -> None:
     """The report shows the size of the nodes, which are large enough for all pods unless somebody says how large."""
     (tmp_path / "web.yaml").write_text(LARGE)
-    _, data = run_of(tmp_path, "-f", str(tmp_path / "web.yaml"), *NO_FAULTS, "--property", "replicas-converge", *size)
+    ran = run_command(*CHECK, "-f", str(tmp_path / "web.yaml"), *NO_FAULTS, "--property", "replicas-converge", *size)
 
-    assert verdicts(data, "replicas-converge") == {verdict}
-    assert f"2 workers of {shown}; faults" in capsys.readouterr().out
+    assert verdicts(ran.data, "replicas-converge") == {verdict}
+    assert f"2 workers of {shown}; faults" in ran.out
 
 
 def test_a_node_size_that_is_no_quantity_is_refused(capsys: pytest.CaptureFixture[str]) -> None:
@@ -222,8 +222,8 @@ def test_a_cluster_that_never_comes_to_rest_is_followed_from_apply(tmp_path: Pat
         "status: {allocatable: {cpu: 8, memory: 8Gi, pods: 110}, nodeInfo: {kubeletVersion: v1.34.1}}}"
     )
     words = ("-f", str(tmp_path / "web.yaml"), "--nodes", str(tmp_path / "nodes.yaml"), *NO_FAULTS)
-    _, deployed = run_of(tmp_path, *words, "--property", "replicas-converge")
-    _, applied = run_of(tmp_path, *words, "--property", "replicas-converge", "--start", "apply")
+    deployed = run_command(*CHECK, *words, "--property", "replicas-converge").data
+    applied = run_command(*CHECK, *words, "--property", "replicas-converge", "--start", "apply").data
 
     assert verdicts(deployed, "replicas-converge") == {"UNDETERMINED"}
     assert "never stops changing" in deployed["properties"][0]["reason"]

@@ -2,13 +2,13 @@
 
 from __future__ import annotations
 
-import json
 import sys
 import time
 from pathlib import Path
 from typing import Any
 
 import pytest
+from support.harness.commands import run_command
 from support.harness.effort import only_if_thorough
 
 from clusterproof.checker.cli import main
@@ -70,10 +70,7 @@ def _in_a_directory_of_its_own(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) 
     Path("store.py").write_text(STORE, encoding="utf-8")
 
 
-def run_of(*words: str) -> tuple[int, dict[str, Any]]:
-    """Return the exit code and the JSON of an exploration."""
-    code = main(["explore", *words, "--json", "run.json"])
-    return code, json.loads(Path("run.json").read_text(encoding="utf-8"))
+EXPLORE = ("explore", "--json=run.json")
 
 
 @pytest.mark.slow
@@ -94,16 +91,16 @@ def test_the_mini_cluster_is_covered(capsys: pytest.CaptureFixture[str]) -> None
 @pytest.mark.slow
 def test_undetermined_may_fail() -> None:
     """With --fail-on undetermined, an exploration without a counterexample ends with exit code 3, also in the JSON."""
-    code, data = run_of("mini-cluster", *SHORT, "--fail-on", "undetermined")
+    ran = run_command(*EXPLORE, "mini-cluster", *SHORT, "--fail-on", "undetermined")
 
-    assert (code, data["exit_code"], data["exhaustive"]) == (3, 3, False)
-    assert {one["verdict"] for one in data["properties"]} == {"UNDETERMINED"}
+    assert (ran.code, ran.data["exit_code"], ran.data["exhaustive"]) == (3, 3, False)
+    assert {one["verdict"] for one in ran.data["properties"]} == {"UNDETERMINED"}
 
 
 @pytest.mark.slow
 def test_the_json_says_what_was_covered() -> None:
     """The JSON contains the whole coverage that the report shows."""
-    _, data = run_of("mini-cluster", *SHORT)
+    data = run_command(*EXPLORE, "mini-cluster", *SHORT).data
     coverage = data["coverage"]
 
     assert (data["engine"], coverage["seed"], coverage["profile"], coverage["examples"]) == ("explore", 1, "dev", 20)
@@ -118,7 +115,7 @@ def test_a_seed_repeats_a_run() -> None:
     """Two runs with the same seed have the same result, except for times and memory."""
     runs = []
     for _ in range(2):
-        _, data = run_of("mini-cluster", *SHORT, "--database", "none")
+        data = run_command(*EXPLORE, "mini-cluster", *SHORT, "--database", "none").data
         for timed in ("seconds", "steps_per_second"):
             data["coverage"].pop(timed)
         runs.append({key: value for key, value in data.items() if key not in ("seconds", "peak_mib")})
@@ -129,11 +126,10 @@ def test_a_seed_repeats_a_run() -> None:
 @pytest.mark.slow
 def test_a_range_is_explored_and_the_smallest_scope_shown(capsys: pytest.CaptureFixture[str]) -> None:
     """In a range of settings, the counterexample with the smallest setting is shown, and its trace replays."""
-    code, data = run_of("store.py:system", "--set", "n=2..5", *SHORT, "--out", "out")
-    capsys.readouterr()
+    ran = run_command(*EXPLORE, "store.py:system", "--set", "n=2..5", *SHORT, "--out", "out")
 
-    assert code == 1
-    assert [trace["#meta"]["run"]["request"]["settings"] for trace in traces(data)] == [{"n": "3"}]
+    assert ran.code == 1
+    assert [trace["#meta"]["run"]["request"]["settings"] for trace in traces(ran.data)] == [{"n": "3"}]
     assert main(["replay", "out/three-are-full.json", "--target", "store.py:system"]) == 0
     assert "3 steps repeated" in capsys.readouterr().out
 
@@ -147,10 +143,10 @@ def traces(data: dict[str, Any]) -> list[dict[str, Any]]:
 def test_a_check_file_may_have_ranges(capsys: pytest.CaptureFixture[str]) -> None:
     """`explore` draws from a range in a check file; `check` refuses the range and names its line."""
     Path("check.yaml").write_text("target: philosophers\nscope:\n  'n': 2..3\n", encoding="utf-8")
-    code, data = run_of("check.yaml", *SHORT)
+    ran = run_command(*EXPLORE, "check.yaml", *SHORT)
     refused = main(["check", "check.yaml"])
 
-    assert (code, data["coverage"]["scopes"]) == (0, ["n=2", "n=3"])
+    assert (ran.code, ran.data["coverage"]["scopes"]) == (0, ["n=2", "n=3"])
     assert refused == 2
     assert "check.yaml:3" in capsys.readouterr().err
 
@@ -188,17 +184,21 @@ def test_bad_options_are_one_line(words: list[str], named: str, capsys: pytest.C
 def test_a_second_run_tries_what_the_first_one_found() -> None:
     """A second run repeats the stored counterexample without a new search; --database none searches again."""
     words = ("store.py:system", "--set", "n=3", *SHORT, "--stop-at-first")
-    first, second, without = run_of(*words), run_of(*words), run_of(*words, "--database", "none")
+    first, second, without = (
+        run_command(*EXPLORE, *words),
+        run_command(*EXPLORE, *words),
+        run_command(*EXPLORE, *words, "--database", "none"),
+    )
 
-    assert [data["coverage"]["remembered"] for _, data in (first, second, without)] == [0, 1, 0]
-    assert [code for code, _ in (first, second, without)] == [1, 1, 1]
-    assert (second[1]["coverage"]["walks"], without[1]["coverage"]["walks"] > 0) == (0, True)
+    assert [each.data["coverage"]["remembered"] for each in (first, second, without)] == [0, 1, 0]
+    assert [each.code for each in (first, second, without)] == [1, 1, 1]
+    assert (second.data["coverage"]["walks"], without.data["coverage"]["walks"] > 0) == (0, True)
     assert Path(".hypothesis/examples").is_dir()
 
 
 def test_without_a_database_nothing_is_written() -> None:
     """--database none leaves no directory behind."""
-    run_of("store.py:system", "--set", "n=3", *SHORT, "--database", "none")
+    run_command(*EXPLORE, "store.py:system", "--set", "n=3", *SHORT, "--database", "none")
 
     assert not Path(".hypothesis").exists()
 
@@ -216,10 +216,12 @@ def test_runs_are_shown(capsys: pytest.CaptureFixture[str]) -> None:
 @pytest.mark.slow
 def test_a_cluster_loses_its_worker() -> None:
     """In the built-in example, `explore` finds that a lost worker breaks the entry point, in one step."""
-    code, data = run_of("--fault", "crash-node=1", "--property", "entry-point-reachable", *SHORT, "--stop-at-first")
+    ran = run_command(
+        *EXPLORE, "--fault", "crash-node=1", "--property", "entry-point-reachable", *SHORT, "--stop-at-first"
+    )
 
-    assert code == 1
-    assert min(len(trace["states"]) for trace in traces(data)) == 2
+    assert ran.code == 1
+    assert min(len(trace["states"]) for trace in traces(ran.data)) == 2
 
 
 @pytest.mark.parametrize("project", ["online-boutique", *only_if_thorough("guestbook", "kube-prometheus")])
@@ -229,8 +231,10 @@ def test_large_manifests_are_explored_in_time(project: str) -> None:
     if not MANIFESTS.is_dir():
         pytest.skip("needs the collection of real manifests, and it is not there")
     began = time.monotonic()
-    code, data = run_of("-f", str(MANIFESTS / project), "--bound", "seconds=20", "--examples", "3", "--seed", "1")
+    ran = run_command(
+        *EXPLORE, "-f", str(MANIFESTS / project), "--bound", "seconds=20", "--examples", "3", "--seed", "1"
+    )
 
     assert time.monotonic() - began < 60
-    assert code in (0, 1)
-    assert data["coverage"]["steps"] > 100
+    assert ran.code in (0, 1)
+    assert ran.data["coverage"]["steps"] > 100

@@ -5,12 +5,11 @@ from __future__ import annotations
 import json
 import shutil
 from collections.abc import Callable, Iterator
+from functools import partial
 from pathlib import Path
 
 import pytest
-from attrs import frozen
-
-from clusterproof.checker.cli import main
+from support.harness.commands import Ran, run_command
 
 WEB = """\
 apiVersion: apps/v1
@@ -43,18 +42,9 @@ TRACE = "replicas-converge-Deployment-web.json"
 REFUSED = "The connection to the server 127.0.0.1:6443 was refused - did you specify the right host or port?\n"
 
 
-@frozen
-class Ran:
-    """What a command printed, and its exit code."""
-
-    code: int
-    out: str
-    err: str
-
-    @property
-    def rows(self) -> list[list[str]]:
-        """Return the words of each line except the first."""
-        return [line.split() for line in self.out.splitlines()[1:]]
+def rows_of(ran: Ran) -> list[list[str]]:
+    """Return the words of each line except the first."""
+    return [line.split() for line in ran.out.splitlines()[1:]]
 
 
 @pytest.fixture(scope="module")
@@ -65,26 +55,20 @@ def checked(tmp_path_factory: pytest.TempPathFactory) -> Path:
         patch.chdir(directory)
         for name, text in (("web.yaml", WEB), ("kind.yaml", KIND), ("outage.yaml", OUTAGE)):
             Path(name).write_text(text)
-        assert main(["check", *LOST, "--out", "lost", "--json", "lost.json"]) == 1
-        assert main(["check", *LOST, "--timing", "untimed", "--out", "untimed"]) == 1
-        assert main(["check", "outage.yaml", "--stop-at-first", "--out", "outage"]) == 1
+        assert run_command("check", *LOST, "--out", "lost", "--json", "lost.json").code == 1
+        assert run_command("check", *LOST, "--timing", "untimed", "--out", "untimed").code == 1
+        assert run_command("check", "outage.yaml", "--stop-at-first", "--out", "outage").code == 1
     return directory
 
 
 @pytest.fixture
 def kubectl(
-    checked: Path, monkeypatch: pytest.MonkeyPatch, capsys: pytest.CaptureFixture[str]
+    checked: Path,
+    monkeypatch: pytest.MonkeyPatch,
 ) -> Iterator[Callable[..., Ran]]:
     """Return a function that runs the command in the directory of the traces."""
     monkeypatch.chdir(checked)
-    capsys.readouterr()
-
-    def run(*words: str) -> Ran:
-        code = main(["kubectl", *words])
-        captured = capsys.readouterr()
-        return Ran(code, captured.out, captured.err)
-
-    yield run
+    yield partial(run_command, "kubectl")
     for left in checked.glob("written*"):
         left.unlink()
 
@@ -97,11 +81,11 @@ def test_a_trace_is_read_after_any_step(kubectl: Callable[..., Ran]) -> None:
     """kubectl shows the state after any step: first no change, then a node that
     is not ready, then a replacement pod.
     """
-    seen = {step: kubectl(f"lost/{TRACE}@{step}", "get", "nodes", "kind-worker").rows[0][1] for step in (0, 1, 2)}
+    seen = {step: rows_of(kubectl(f"lost/{TRACE}@{step}", "get", "nodes", "kind-worker"))[0][1] for step in (0, 1, 2)}
     last = kubectl(f"lost/{TRACE}", "get", "pods")
 
     assert seen == {0: "Ready", 1: "Ready", 2: "NotReady"}
-    assert last.rows == [["web-a", "1/1", "Terminating", "0", "5m50s"], ["web-b", "0/1", "Pending", "0", "0s"]]
+    assert rows_of(last) == [["web-a", "1/1", "Terminating", "0", "5m50s"], ["web-b", "0/1", "Pending", "0", "0s"]]
     assert (last.code, last.err) == (0, "")
     assert kubectl(f"lost/{TRACE}@12", "get", "pods") == last
 
@@ -109,7 +93,7 @@ def test_a_trace_is_read_after_any_step(kubectl: Callable[..., Ran]) -> None:
 @pytest.mark.slow
 def test_an_untimed_trace_has_no_ages(kubectl: Callable[..., Ran]) -> None:
     """In an untimed trace, ages are unknown."""
-    assert {row[-1] for row in kubectl(f"untimed/{TRACE}", "get", "pods").rows} == {"<unknown>"}
+    assert {row[-1] for row in rows_of(kubectl(f"untimed/{TRACE}", "get", "pods"))} == {"<unknown>"}
 
 
 @pytest.mark.slow
@@ -123,7 +107,7 @@ def test_the_outage_is_refused(kubectl: Callable[..., Ran]) -> None:
     """While the control plane is down, kubectl fails with its real error; one step earlier it answers."""
     assert kubectl(f"outage/{TRACE}", "get", "pods") == Ran(1, "", REFUSED)
     assert kubectl(f"outage/{TRACE}", "rollout", "status", "deploy/web") == Ran(1, "", REFUSED)
-    assert kubectl(f"outage/{TRACE}@1", "get", "deploy").rows == [["web", "0/1", "0", "0", "0s"]]
+    assert rows_of(kubectl(f"outage/{TRACE}@1", "get", "deploy")) == [["web", "0/1", "0", "0", "0s"]]
 
 
 @pytest.mark.slow
@@ -134,7 +118,7 @@ def test_a_trace_is_read_from_elsewhere(
     here = Path.cwd()
     monkeypatch.chdir(tmp_path)
 
-    assert kubectl(str(here / "lost" / TRACE), "get", "po", "web-b").rows[0][2] == "Pending"
+    assert rows_of(kubectl(str(here / "lost" / TRACE), "get", "po", "web-b"))[0][2] == "Pending"
 
 
 # ---------------------------------------------------------------- clusters
@@ -143,14 +127,14 @@ def test_a_trace_is_read_from_elsewhere(
 @pytest.mark.slow
 def test_a_cluster_is_read_as_it_was_deployed(kubectl: Callable[..., Ran]) -> None:
     """Manifests, a check file, or the built-in example are shown in their deployed state, wherever the check begins."""
-    assert kubectl("web.yaml", "get", "deploy").rows == [["web", "1/1", "1", "1", "0s"]]
-    assert kubectl("outage.yaml", "get", "deploy").rows == [["web", "1/1", "1", "1", "0s"]]
-    assert kubectl("--timing", "untimed", "web.yaml", "get", "deploy").rows[0][-1] == "<unknown>"
-    assert [row[0] for row in kubectl("-f", "web.yaml", "--cluster", "kind.yaml", "get", "no").rows] == [
+    assert rows_of(kubectl("web.yaml", "get", "deploy")) == [["web", "1/1", "1", "1", "0s"]]
+    assert rows_of(kubectl("outage.yaml", "get", "deploy")) == [["web", "1/1", "1", "1", "0s"]]
+    assert rows_of(kubectl("--timing", "untimed", "web.yaml", "get", "deploy"))[0][-1] == "<unknown>"
+    assert [row[0] for row in rows_of(kubectl("-f", "web.yaml", "--cluster", "kind.yaml", "get", "no"))] == [
         "kind-control-plane",
         "kind-worker",
     ]
-    assert len(kubectl("get", "pods").rows) == len(kubectl("hello-server", "get", "pods").rows) == 3
+    assert len(rows_of(kubectl("get", "pods"))) == len(rows_of(kubectl("hello-server", "get", "pods"))) == 3
 
 
 @pytest.mark.slow
@@ -164,7 +148,7 @@ def test_objects_of_custom_kinds_are_read(kubectl: Callable[..., Ran]) -> None:
     assert kubectl("otofu", "get", "pods", "-o", owner).out == "example.com/v1 Otofu tofu"
     assert "/apis/example.com/v1/namespaces/default/otofus?limit=500" in kubectl("otofu", "get", "otofu", "-v=6").err
     assert kubectl("hello-server", "get", "otofus").err == 'error: the server doesn\'t have a resource type "otofus"\n'
-    assert kubectl("application", "get", "deploy").rows == [["web", "1/1", "1", "1", "0s"]]
+    assert rows_of(kubectl("application", "get", "deploy")) == [["web", "1/1", "1", "1", "0s"]]
     assert '"selfHeal": true' in kubectl("application", "get", "application", "-o", "json").out
 
 

@@ -5,8 +5,7 @@ from __future__ import annotations
 from pathlib import Path
 
 import pytest
-
-from clusterproof.checker.cli import main
+from support.harness.commands import run_command
 
 AROUND_IT = """\
 ---
@@ -39,15 +38,16 @@ webhooks:
 REFUSED = "The connection to the server 127.0.0.1:6443 was refused - did you specify the right host or port?"
 
 
-def told(capsys: pytest.CaptureFixture[str], *words: str) -> str:
+def told(*words: str) -> str:
     """Return what the story command prints."""
-    assert main(["story", *words]) == 0
-    return capsys.readouterr().out
+    ran = run_command("story", *words)
+    assert ran.code == 0
+    return ran.out
 
 
-def test_four_steps_from_apply_to_running(capsys: pytest.CaptureFixture[str]) -> None:
+def test_four_steps_from_apply_to_running() -> None:
     """The run without faults has its four steps in order, and ends with three ready pods."""
-    text = told(capsys)
+    text = told()
     steps = [
         "1  kubectl applies",
         "POST /apis/apps/v1/namespaces/default/deployments 201",
@@ -70,9 +70,9 @@ def test_four_steps_from_apply_to_running(capsys: pytest.CaptureFixture[str]) ->
 
 
 @pytest.mark.slow
-def test_the_control_plane_stops_and_the_containers_run_on(capsys: pytest.CaptureFixture[str]) -> None:
+def test_the_control_plane_stops_and_the_containers_run_on() -> None:
     """While the control plane is down, kubectl is refused but the port answers; afterwards the same pods exist."""
-    text = told(capsys, "--fault", "stop-control-plane")
+    text = told("--fault", "stop-control-plane")
     _, _, outage = text.partition("The fault: stop-control-plane")
     during, _, after = outage.partition("It heals")
 
@@ -86,9 +86,9 @@ def test_the_control_plane_stops_and_the_containers_run_on(capsys: pytest.Captur
 
 
 @pytest.mark.slow
-def test_a_lost_worker_takes_the_port_with_it(capsys: pytest.CaptureFixture[str]) -> None:
+def test_a_lost_worker_takes_the_port_with_it() -> None:
     """A lost worker is marked as unreachable, its pods are replaced, and its mapped port no longer answers."""
-    text = told(capsys, "--fault", "crash-node=1")
+    text = told("--fault", "crash-node=1")
 
     assert "no answer: multinode-nodeport-worker, where the port leads, is down" in text
     assert "node-lifecycle.mark_unreachable(multinode-nodeport-worker)" in text
@@ -96,52 +96,50 @@ def test_a_lost_worker_takes_the_port_with_it(capsys: pytest.CaptureFixture[str]
 
 
 @pytest.mark.slow
-def test_a_pod_that_fits_nowhere_is_told(capsys: pytest.CaptureFixture[str]) -> None:
+def test_a_pod_that_fits_nowhere_is_told() -> None:
     """The story of a pod that stays Pending names the filter that refuses each node."""
-    text = told(capsys, "anti-affinity")
+    text = told("anti-affinity")
 
     assert "hello-server-c   0/1     Pending   0          <none>" in text
     assert "kind-worker2: node(s) didn't match pod anti-affinity rules" in text
 
 
 @pytest.mark.slow
-def test_the_story_is_written_too(capsys: pytest.CaptureFixture[str], tmp_path: Path) -> None:
+def test_the_story_is_written_too(tmp_path: Path) -> None:
     """With --out, the story is written as a Markdown file with a diagram, and as a graph."""
-    told(capsys, "--out", str(tmp_path))
+    told("--out", str(tmp_path))
 
     assert "```mermaid\nsequenceDiagram" in (tmp_path / "story.md").read_text()
     assert "bind(" in (tmp_path / "story.dot").read_text()
 
 
-def test_manifests_of_the_user_have_a_story(capsys: pytest.CaptureFixture[str], tmp_path: Path) -> None:
+def test_manifests_of_the_user_have_a_story(tmp_path: Path) -> None:
     """The story of a bare pod in its own namespace shows how it is applied, bound and started."""
     (tmp_path / "pod.yaml").write_text(
         "apiVersion: v1\nkind: Pod\nmetadata: {name: job, namespace: ci}\nspec: {containers: [{name: a, image: b}]}\n"
     )
-    text = told(capsys, "-f", str(tmp_path / "pod.yaml"))
+    text = told("-f", str(tmp_path / "pod.yaml"))
 
     assert "POST /api/v1/namespaces/ci/pods 201" in text
     assert "$ kubectl get pods -n ci" in text
     assert "job    1/1     Running" in text
 
 
-def test_init_containers_are_part_of_the_story(capsys: pytest.CaptureFixture[str], tmp_path: Path) -> None:
+def test_init_containers_are_part_of_the_story(tmp_path: Path) -> None:
     """The story and its diagram show that init containers run before the containers."""
     spec = "{initContainers: [{name: first, image: i}], containers: [{name: web, image: i}]}"
     (tmp_path / "pod.yaml").write_text(f"{{apiVersion: v1, kind: Pod, metadata: {{name: web}}, spec: {spec}}}")
-    text = told(capsys, "-f", str(tmp_path / "pod.yaml"))
+    text = told("-f", str(tmp_path / "pod.yaml"))
 
     assert "kubelet[kind-worker].finish_init_container(web)" in text
     assert "an init container of web is done, start what comes next" in text
 
 
 @pytest.mark.slow
-def test_autoscalers_quotas_and_webhooks_are_applied_by_their_paths(
-    capsys: pytest.CaptureFixture[str], tmp_path: Path
-) -> None:
+def test_autoscalers_quotas_and_webhooks_are_applied_by_their_paths(tmp_path: Path) -> None:
     """The story names the API path of each object that kubectl posts, whatever its kind."""
     (tmp_path / "all.yaml").write_text(_application("web") + AROUND_IT)
-    text = told(capsys, "-f", str(tmp_path / "all.yaml"))
+    text = told("-f", str(tmp_path / "all.yaml"))
 
     for path in (
         "/apis/autoscaling/v2/namespaces/default/horizontalpodautoscalers",
@@ -152,10 +150,10 @@ def test_autoscalers_quotas_and_webhooks_are_applied_by_their_paths(
 
 
 @pytest.mark.slow
-def test_an_autoscaler_follows_the_load(capsys: pytest.CaptureFixture[str], tmp_path: Path) -> None:
+def test_an_autoscaler_follows_the_load(tmp_path: Path) -> None:
     """The story shows the pods that an autoscaler adds for more CPU, and takes away minutes after the load has gone."""
     (tmp_path / "all.yaml").write_text(_application("web").replace("replicas: 2", "replicas: 1") + AROUND_IT)
-    begin, more, less = told(capsys, "-f", str(tmp_path / "all.yaml")).split("Deployment/web needs ")
+    begin, more, less = told("-f", str(tmp_path / "all.yaml")).split("Deployment/web needs ")
 
     assert ".spec.replicas 1 -> 2" in begin
     assert "more CPU: 32m instead of 16m" in more

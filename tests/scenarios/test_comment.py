@@ -8,6 +8,7 @@ from pathlib import Path
 
 import pytest
 from attrs import evolve
+from support.harness.commands import run_command
 from support.kubernetes.builder import (
     Object,
     apart,
@@ -58,7 +59,10 @@ def release(version: str) -> Files:
 
 
 @pytest.fixture
-def commented(tmp_path: Path, monkeypatch: pytest.MonkeyPatch, capsys: pytest.CaptureFixture[str]) -> Commented:
+def commented(
+    tmp_path: Path,
+    monkeypatch: pytest.MonkeyPatch,
+) -> Commented:
     """A function that runs the commands of the workflow on two versions, and returns the exit code and the comment."""
 
     def run(old: Files, new: Files, *for_check: str) -> tuple[int, str]:
@@ -68,11 +72,10 @@ def commented(tmp_path: Path, monkeypatch: pytest.MonkeyPatch, capsys: pytest.Ca
                 (tmp_path / folder / name).write_text(text)
         monkeypatch.chdir(tmp_path / "new")
         shared = ["-f", ".", "--from", "../old", "--cores=1"]
-        main(["drill", *shared, "--fail-on=breakage", "--news=../drill.json"])
-        main(["check", *shared, "--event=all", "--try-fixes=off", "--news=../check.json", *for_check])
-        capsys.readouterr()
-        code = main(["comment", "--check=../check.json", "--drill=../drill.json"])
-        return code, capsys.readouterr().out.replace("&#91;", "[")
+        run_command("drill", *shared, "--fail-on=breakage", "--news=../drill.json")
+        run_command("check", *shared, "--event=all", "--try-fixes=off", "--news=../check.json", *for_check)
+        ran = run_command("comment", "--check=../check.json", "--drill=../drill.json")
+        return ran.code, ran.out.replace("&#91;", "[")
 
     return run
 

@@ -2,10 +2,10 @@
 
 from __future__ import annotations
 
-import json
 from pathlib import Path
 
 import pytest
+from support.harness.commands import Ran, run_on
 from support.kubernetes import dumps
 from support.kubernetes.builder import (
     Object,
@@ -21,23 +21,18 @@ from support.kubernetes.builder import (
     with_metadata,
     workload,
 )
-from support.kubernetes.full_nodes import Checked, asking, cell_of, checked, nodes
+from support.kubernetes.full_nodes import asking, cell_of, checked, nodes
 
 from clusterproof.checker.cli import main
 from clusterproof.checker.recovery import large_searches
 from clusterproof.checker.recovery.room import whole_cluster
 from clusterproof.models.kubernetes.manifests.limits import MAX_NODES
 
-pytestmark = pytest.mark.slow
+pytestmark = [pytest.mark.slow, pytest.mark.usefixtures("in_empty_folder")]
 
 pytest_plugins = ["pytester"]
 
 CRASH = "--event=container-crash"
-
-
-@pytest.fixture(autouse=True)
-def _in_empty_folder(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> None:
-    monkeypatch.chdir(tmp_path)
 
 
 def running(name: str, cpu: str, on: str) -> Object:
@@ -45,36 +40,32 @@ def running(name: str, cpu: str, on: str) -> Object:
     return dumps.changed(dumps.pod(f"{name}-1", on), "spec", containers=[dumps.container(name, cpu=cpu)])
 
 
-def of_dump(objects: list[Object], *words: str) -> tuple[int, dict]:
-    """Return the exit code and the JSON for a lost worker, if the Nodes are among the objects."""
-    Path("dump.yaml").write_text(as_text(*objects))
-    options = ["--event=worker-lost", "--cores=1", "--try-fixes=off", "--json=out.json"]
-    return main(["check", "-f", "dump.yaml", *options, *words]), json.loads(Path("out.json").read_text())
-
-
 def test_all_nodes_of_a_dump_are_used() -> None:
     """More nodes than one model may have are checked, and a setting gives the assumed ones back."""
     workers = [*nodes(MAX_NODES + 5, cpu=1), *nodes(1, "large", cpu=4)]
 
-    assert of_dump([asking("web", 2), *workers])[0] == 1
-    assert of_dump([asking("web", 1), *workers])[0] == 0
-    assert of_dump([asking("web", 2), *workers], "--set=dumped_nodes=off")[0] == 0
+    assert run_on("check --event=worker-lost", asking("web", 2), *workers).code == 1
+    assert run_on("check --event=worker-lost", asking("web", 1), *workers).code == 0
+    assert run_on("check --event=worker-lost --set=dumped_nodes=off", asking("web", 2), *workers).code == 0
 
 
 def test_an_unknown_version_keeps_its_nodes() -> None:
     """Assumed nodes would hide the shortage."""
     workers = [dumps.changed(each, "status", nodeInfo={"kubeletVersion": "v1.99.0"}) for each in nodes(2)]
 
-    assert of_dump([asking("web"), asking("mail"), *workers])[0] == 1
-    assert of_dump([asking("web"), *workers])[1]["cells"][0]["limits"][0]["code"] == "unmodelled-version"
+    assert run_on("check --event=worker-lost", asking("web"), asking("mail"), *workers).code == 1
+    assert (
+        run_on("check --event=worker-lost", asking("web"), *workers).data["cells"][0]["limits"][0]["code"]
+        == "unmodelled-version"
+    )
 
 
 def test_a_pod_on_another_node_still_needs_a_place() -> None:
     """The user may describe fewer nodes than the dump has."""
     other = with_metadata(running("api", "2", "gone"), namespace="other")
 
-    assert checked([asking("web")], [*nodes(2), other]).exit_code == 1
-    assert checked([asking("web")], [*nodes(3), other]).exit_code == 0
+    assert checked([asking("web")], [*nodes(2), other]).code == 1
+    assert checked([asking("web")], [*nodes(3), other]).code == 0
 
 
 def test_strict_searches_the_other_placements(monkeypatch) -> None:
@@ -82,13 +73,13 @@ def test_strict_searches_the_other_placements(monkeypatch) -> None:
     together = {"affinity": {"podAffinity": apart("api")["affinity"]["podAntiAffinity"]}}
     pods = [running("web", "1500m", "node-1"), running("api", "600m", "node-2"), running("mail", "600m", "node-2")]
 
-    def found(rule: dict, *words: str) -> Checked:
+    def found(rule: dict, *words: str) -> Ran:
         objects = [asking("web", "1500m"), asking("api", "600m"), asking("mail", "600m", pod=rule), *pods]
         return checked(objects, nodes(3), "--workload=web", *words)
 
     assert cell_of(found(together)) == ("PROVED, but", ["one-placement"])
     assert cell_of(found(together, "--strict")) == ("PROVED", [])
-    assert (found({}).exit_code, found({}, "--strict").exit_code) == (0, 3)
+    assert (found({}).code, found({}, "--strict").code) == (0, 3)
     own_states = max(each["states"] for each in found(together).data["explorations"])
     monkeypatch.setattr(large_searches, "MAX_STATES", 2 * own_states)
     Path("check.yaml").write_text("large_searches: simulate")
@@ -113,7 +104,7 @@ def test_what_nothing_settles_is_undetermined(monkeypatch: pytest.MonkeyPatch) -
 
     found = checked(objects, nodes(3), "--workload=web")
 
-    assert (found.exit_code, cell_of(found)[0]) == (3, "UNDETERMINED")
+    assert (found.code, cell_of(found)[0]) == (3, "UNDETERMINED")
     assert "capacity for web, and no simulation found a shortage. To start from where" in found.screen
 
 
@@ -129,7 +120,7 @@ def test_the_largest_size_is_counted() -> None:
 def test_a_shortage_replays_and_can_be_pinned(pytester: pytest.Pytester) -> None:
     """The pinned test fails until the cluster has another node."""
     objects = [asking("web", 1, 2), budget(maxUnavailable=1), asking("api", 2, 2)]
-    assert checked(objects, nodes(3), "--event=upgrade", "--out=traces").exit_code == 1
+    assert checked(objects, nodes(3), "--event=upgrade", "--out=traces").code == 1
     trace = min(Path("traces").glob("*.json"))
     assert "placement" in trace.read_text()
 
@@ -157,7 +148,7 @@ def test_explore_finds_a_shortage(most: int, monkeypatch: pytest.MonkeyPatch) ->
 
     codes = [checked([asking("web"), asking("api")], nodes(n), "--examples=1", command="explore") for n in (2, 3)]
 
-    assert [each.exit_code for each in codes] == [1, 0]
+    assert [each.code for each in codes] == [1, 0]
 
 
 def test_a_wrong_placement_says_what_to_write(capsys: pytest.CaptureFixture[str]) -> None:
@@ -179,7 +170,7 @@ def test_a_group_alone_keeps_the_sizes_of_the_nodes() -> None:
 
     found = [checked([asking("web", cpu, **pods), claim], workers, "--event=rollout") for cpu in ("1", "2")]
 
-    assert [each.exit_code for each in found] == [1, 0]
+    assert [each.code for each in found] == [1, 0]
 
 
 def test_a_lowered_request_neither_proves_nor_refutes() -> None:

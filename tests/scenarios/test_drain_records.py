@@ -314,22 +314,26 @@ STATES = {
 
 @pytest.mark.slow
 @pytest.mark.parametrize("name", STATES)
-def test_the_verdict_follows_from_the_pods(tmp_path: Path, capsys: pytest.CaptureFixture[str], name: str) -> None:
+def test_the_verdict_follows_from_the_pods(tmp_path: Path, name: str) -> None:
     """The exit code is the verdict, and the report names the reason."""
     objects, verdict, words = STATES[name]
 
-    data = drill(tmp_path, [*NODES, *objects], "--drain=n1").data
+    found = drill(tmp_path, [*NODES, *objects], "--drain=n1")
+    data = found.data
 
-    report = " ".join(capsys.readouterr().out.split())
+    report = found.ran.screen
     assert (data["drain"]["verdict"], data["exit_code"]) == (verdict, EXIT_CODES[verdict]), report
     assert words in report
 
 
-def test_every_pod_has_a_record(tmp_path: Path, capsys: pytest.CaptureFixture[str]) -> None:
+def test_every_pod_has_a_record(
+    tmp_path: Path,
+) -> None:
     """Pods that kubectl skips have one, too, and a yes ends with its command."""
     static = changed(pod("etcd-n1", "n1", owner="Node"), annotations={"kubernetes.io/config.mirror": "1"})
 
-    drain = drill(tmp_path, [*NODES, *web(), *AGENT, static], "--drain=n1", "--drain=n2").data["drain"]
+    found = drill(tmp_path, [*NODES, *web(), *AGENT, static], "--drain=n1", "--drain=n2")
+    drain = found.data["drain"]
 
     assert [(each["name"], each["kubectl"], each["eviction"]) for each in drain["pods"]] == [
         ("web-a", "evicts", 201),
@@ -338,9 +342,7 @@ def test_every_pod_has_a_record(tmp_path: Path, capsys: pytest.CaptureFixture[st
         ("etcd-n1", "skips", None),
     ]
     assert (drain["seconds"], drain["max_seconds"]) == (10, 70)
-    assert capsys.readouterr().out.endswith(
-        "\nkubectl drain n1 n2 --ignore-daemonsets --delete-emptydir-data --timeout=12m\n"
-    )
+    assert found.ran.out.endswith("\nkubectl drain n1 n2 --ignore-daemonsets --delete-emptydir-data --timeout=12m\n")
 
 
 API = [workload("api")[0], pod("api-a", "n1"), pod("api-b", "n2"), budget("api", minAvailable=1)]

@@ -19,12 +19,14 @@ QUOTA |= {"spec": {"hard": {"requests.memory": "1Gi"}}}
 
 
 @pytest.fixture
-def ask(tmp_path: Path, capsys: pytest.CaptureFixture[str]) -> Ask:
+def ask(
+    tmp_path: Path,
+) -> Ask:
     """Return a function that gives the exit code and the report, in one line."""
 
     def asked(objects: list[Object], *words: str, nodes: tuple[Object, ...] = NODES) -> tuple[int, str]:
         found = drill(tmp_path, [*nodes, LOOSE, *objects], *words)
-        return found.data["exit_code"], " ".join(capsys.readouterr().out.split())
+        return found.data["exit_code"], found.ran.screen
 
     return asked
 

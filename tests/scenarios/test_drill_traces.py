@@ -6,6 +6,7 @@ import json
 from pathlib import Path
 
 import pytest
+from support.harness.commands import run_command
 from support.kubernetes.group_manifests import service, workload
 
 from clusterproof.checker.cli import main
@@ -17,12 +18,15 @@ TRACE = "out/worker-lost-1.itf.json"
 
 
 @pytest.fixture(autouse=True)
-def drilled(tmp_path: Path, monkeypatch: pytest.MonkeyPatch, capsys: pytest.CaptureFixture[str]) -> None:
+def drilled(
+    tmp_path: Path,
+    monkeypatch: pytest.MonkeyPatch,
+) -> None:
     """Write the trace of a lost worker with the only pod of web."""
     monkeypatch.chdir(tmp_path)
     Path("k8s.yaml").write_text(f"{workload('web')}---\n{service('web')}")
-    main(["drill", "-f", "k8s.yaml", "--workers=2", "--event=worker-lost", "--cores=1", "--out=out"])
-    assert capsys.readouterr().err == f"wrote {TRACE}: web\n"
+    ran = run_command("drill", "-f", "k8s.yaml", "--workers=2", "--event=worker-lost", "--cores=1", "--out=out")
+    assert ran.err == f"wrote {TRACE}: web\n"
 
 
 def test_kubectl_shows_each_step(capsys: pytest.CaptureFixture[str]) -> None:

@@ -2,15 +2,15 @@
 
 from __future__ import annotations
 
-import json
 from pathlib import Path
 
 import pytest
-from support.kubernetes.builder import apart, as_text, autoscaler, budget, quota, requests, thing, workload
+from support.harness.commands import Ran, run_on
+from support.kubernetes.builder import apart, autoscaler, budget, quota, requests, thing, workload
 
 from clusterproof.checker.cli import main
 
-pytestmark = pytest.mark.slow
+pytestmark = [pytest.mark.slow, pytest.mark.usefixtures("in_empty_folder")]
 
 
 def web(**spec):
@@ -18,17 +18,9 @@ def web(**spec):
     return workload("web", requests(cpu="1"), **spec)
 
 
-@pytest.fixture
-def run(tmp_path, monkeypatch, capsys):
-    """Return a function that runs a command on some objects, and gives its first cell and its output."""
-    monkeypatch.chdir(tmp_path)
-
-    def running(words: str, *objects):
-        Path("app.yaml").write_text(as_text(*objects))
-        main([*words.split(), "-f", "app.yaml", "--cores", "1", "--try-fixes", "off", "--json", "out.json"])
-        return json.loads(Path("out.json").read_text())["cells"][0]["shown"], " ".join(capsys.readouterr().out.split())
-
-    return running
+def first_word(ran: Ran) -> str:
+    """Return what the first cell reads."""
+    return ran.data["cells"][0]["shown"]
 
 
 SIZES = {
@@ -39,80 +31,93 @@ SIZES = {
 
 
 @pytest.mark.parametrize("size", SIZES)
-def test_a_flaw_at_one_size_is_refuted_and_replays(run, size):
+def test_a_flaw_at_one_size_is_refuted_and_replays(size):
     """The trace names its size, `explore` finds the flaw too, and the mended version is proved."""
     event, objects, flawed, mended = SIZES[size]
 
-    assert run(f"check --event {event} --out traces", *objects, flawed)[0] == "REFUTED"
+    assert first_word(run_on(f"check --event {event} --out traces", *objects, flawed)) == "REFUTED"
     trace = next(Path("traces").glob("*.json"))
     assert f'"autoscaled":"{size}"' in trace.read_text().replace(" ", "")
     assert main(["replay", str(trace)]) == 0
-    assert run(f"explore --event {event} --seed 1 --database none --examples 1", *objects, flawed)[0] == "REFUTED"
-    assert run(f"check --event {event}", *objects, mended)[0] == "PROVED"
+    assert (
+        first_word(run_on(f"explore --event {event} --seed 1 --database none --examples 1", *objects, flawed))
+        == "REFUTED"
+    )
+    assert first_word(run_on(f"check --event {event}", *objects, mended)) == "PROVED"
 
 
 @pytest.mark.parametrize(("least", "verdict"), [(1, "REFUTED"), (2, "PROVED")])
-def test_a_fixed_size_agrees_with_the_autoscaler(run, least, verdict):
+def test_a_fixed_size_agrees_with_the_autoscaler(least, verdict):
     """Under a steady demand, the model with the controller has the same verdict."""
     objects = web(), autoscaler(least, 3), budget(minAvailable=1)
 
-    assert {run(f"check --event upgrade --set autoscaled={e}", *objects)[0] for e in ("min", "by-demand")} == {verdict}
+    assert {
+        first_word(run_on(f"check --event upgrade --set autoscaled={e}", *objects)) for e in ("min", "by-demand")
+    } == {verdict}
 
 
-def test_an_autoscaler_that_cannot_shrink_keeps_the_written_size(run):
+def test_an_autoscaler_that_cannot_shrink_keeps_the_written_size():
     """Without CPU requests it has no metric, so a budget that one pod would block raises no alarm."""
-    assert run("check --event upgrade", workload(replicas=2), autoscaler(1, 3), budget(minAvailable=1))[0] == "PROVED"
+    assert (
+        first_word(run_on("check --event upgrade", workload(replicas=2), autoscaler(1, 3), budget(minAvailable=1)))
+        == "PROVED"
+    )
 
 
-def test_requests_from_a_limit_range_let_an_autoscaler_shrink(run):
+def test_requests_from_a_limit_range_let_an_autoscaler_shrink():
     """The autoscaler reads the admitted pods, not the template."""
     defaults = thing("LimitRange", "cpu", "v1", spec={"limits": [{"type": "Container", "defaultRequest": {"cpu": 1}}]})
     objects = workload(replicas=2), budget(minAvailable=1), defaults
 
-    assert [run("check --event upgrade", *objects, autoscaler(n, 2))[0] for n in (1, 2)] == ["REFUTED", "PROVED"]
+    assert [first_word(run_on("check --event upgrade", *objects, autoscaler(n, 2))) for n in (1, 2)] == [
+        "REFUTED",
+        "PROVED",
+    ]
 
 
 @pytest.mark.parametrize("size", ["min", "max"])
-def test_recovery_beside_another_property_keeps_its_sizes(run, size):
+def test_recovery_beside_another_property_keeps_its_sizes(size):
     """A further property must not make a failing check pass."""
     event, objects, flawed, mended = SIZES[size]
     command = f"check --event {event} --property recovery --property replicas-converge"
 
-    assert run(f"{command} --out traces", *objects, flawed)[0] == "REFUTED"
+    assert first_word(run_on(f"{command} --out traces", *objects, flawed)) == "REFUTED"
     assert main(["replay", str(next(Path("traces").glob("*.json")))]) == 0
-    assert run(command, *objects, mended)[0] == "PROVED"
+    assert first_word(run_on(command, *objects, mended)) == "PROVED"
 
 
-def test_assumed_nodes_grow_with_the_size_and_given_ones_limit_the_proof(run):
+def test_assumed_nodes_grow_with_the_size_and_given_ones_limit_the_proof():
     """The output says which sizes were searched and simulated."""
     objects = web(pod=apart()), autoscaler(1, 3)
 
-    shown, output = run("check --event rollout", *objects)
-    assert shown == "PROVED"
-    assert "checked with 1 pod, the minimum of its autoscaler. With 3 pods, it was only tested by simulated" in output
+    ran = run_on("check --event rollout", *objects)
+    assert first_word(ran) == "PROVED"
+    assert (
+        "checked with 1 pod, the minimum of its autoscaler. With 3 pods, it was only tested by simulated" in ran.screen
+    )
 
-    shown, output = run("check --event rollout --workers 3", *objects)
-    assert shown == "PROVED, but"
-    assert "fails at the autoscaler's maximum" in output
+    ran = run_on("check --event rollout --workers 3", *objects)
+    assert first_word(ran) == "PROVED, but"
+    assert "fails at the autoscaler's maximum" in ran.screen
 
 
 @pytest.mark.parametrize("largest", [100, 1000])
-def test_a_huge_maximum_is_named_as_not_simulated(run, largest):
+def test_a_huge_maximum_is_named_as_not_simulated(largest):
     """It is no error, and the proof at the minimum stands with a limit."""
-    shown, output = run("check --event rollout", web(pod=apart()), autoscaler(1, largest))
+    ran = run_on("check --event rollout", web(pod=apart()), autoscaler(1, largest))
 
-    assert shown == "PROVED, but"
-    assert f"cover web with {largest:,} pods, because that simulation did not finish" in output
+    assert first_word(ran) == "PROVED, but"
+    assert f"cover web with {largest:,} pods, because that simulation did not finish" in ran.screen
 
 
-def test_a_proof_says_if_it_needs_the_spare_worker(run):
+def test_a_proof_says_if_it_needs_the_spare_worker():
     """It does not if the rollout needs no room, or if two workers are enough."""
     in_place = {"rollingUpdate": {"maxSurge": 0, "maxUnavailable": 1}}
 
-    shown, output = run("check --event rollout", workload(replicas=2, pod=apart()))
+    ran = run_on("check --event rollout", workload(replicas=2, pod=apart()))
 
-    assert shown == "PROVED, but"
-    assert "is proved to recover on 3 worker nodes, and does not recover on 2" in output
-    assert run("check --event rollout --workers 2", workload(replicas=2, pod=apart()))[0] == "REFUTED"
-    assert run("check --event rollout", workload(replicas=2, pod=apart(), strategy=in_place))[0] == "PROVED"
-    assert run("check --event rollout", workload(pod=apart()))[0] == "PROVED"
+    assert first_word(ran) == "PROVED, but"
+    assert "is proved to recover on 3 worker nodes, and does not recover on 2" in ran.screen
+    assert first_word(run_on("check --event rollout --workers 2", workload(replicas=2, pod=apart()))) == "REFUTED"
+    assert first_word(run_on("check --event rollout", workload(replicas=2, pod=apart(), strategy=in_place))) == "PROVED"
+    assert first_word(run_on("check --event rollout", workload(pod=apart()))) == "PROVED"

@@ -2,7 +2,6 @@
 
 from __future__ import annotations
 
-import json
 import re
 import shlex
 import subprocess
@@ -12,6 +11,7 @@ from pathlib import Path
 
 import pytest
 import yaml
+from support.harness.commands import run_on
 from support.kubernetes.builder import (
     apart,
     app,
@@ -40,7 +40,7 @@ from clusterproof.checker.running.one_check import OneCheck
 from clusterproof.checker.running.unexplored import unexplored
 from clusterproof.testing import PropertyFailed, check, explore, system_from
 
-pytestmark = pytest.mark.slow
+pytestmark = [pytest.mark.slow, pytest.mark.usefixtures("in_empty_folder")]
 
 ZONE = "topology.kubernetes.io/zone"
 EXPLORE = "explore --seed 1 --database none --examples 10 --bound seconds=600"
@@ -79,104 +79,88 @@ SOUND = {
 }
 
 
-@pytest.fixture
-def run(tmp_path, monkeypatch, capsys):
-    """Return a function that runs a command on some objects, and gives its JSON with the key `screen`."""
-    monkeypatch.chdir(tmp_path)
-
-    def running(words: str, *objects):
-        Path("app.yaml").write_text(as_text(*objects))
-        command, *options = words.split()
-        code = main([command, "-f", "app.yaml", "--cores", "1", "--try-fixes", "off", "--json", "out.json", *options])
-        printed = capsys.readouterr()
-        found = {} if code == 2 else json.loads(Path("out.json").read_text())
-        return found | {"code": code, "screen": " ".join((printed.out + printed.err).split())}
-
-    return running
-
-
 def cells(found):
     return {(each["workload"].partition("/")[2], each["event"]): each["verdict"] for each in found["cells"]}
 
 
 @pytest.mark.parametrize(("flaw", "command"), [*product(SLOW_PAIRS, ["check"]), *product(PAIRS, [EXPLORE])])
-def test_the_flawed_version_fails_and_the_mended_one_passes(run, flaw, command):
+def test_the_flawed_version_fails_and_the_mended_one_passes(flaw, command):
     """Both commands tell each flaw from its fix."""
     event, *versions = PAIRS[flaw]
 
-    assert [run(f"{command} --event {event}", *each)["code"] for each in versions] == [1, 0]
+    assert [run_on(f"{command} --event {event}", *each).code for each in versions] == [1, 0]
 
 
 @pytest.mark.parametrize("flaw", PAIRS)
-def test_the_search_needs_no_simulator(run, flaw, monkeypatch):
+def test_the_search_needs_no_simulator(flaw, monkeypatch):
     """The search refutes each flaw by itself, so that no proof rests on the simulated runs."""
     monkeypatch.setattr("clusterproof.checker.recovery.proving.played_alone", lambda *_: ())
     event, flawed, _ = PAIRS[flaw]
 
-    assert set(cells(run(f"check --event {event}", *flawed)).values()) == {"REFUTED"}
+    assert set(cells(run_on(f"check --event {event}", *flawed).data).values()) == {"REFUTED"}
 
 
 @pytest.mark.parametrize("name", SOUND)
-def test_invented_nodes_raise_no_alarm(run, name):
+def test_invented_nodes_raise_no_alarm(name):
     """Sound applications recover from all events on the assumed cluster."""
-    found = run(f"{EXPLORE} --event all", *SOUND[name])
+    found = run_on(f"{EXPLORE} --event all", *SOUND[name])
 
-    assert found["code"] == 0, found["screen"]
-    assert "enough nodes to lose one in each zone and node pool" in found["screen"]
+    assert found.code == 0, found.said
+    assert "enough nodes to lose one in each zone and node pool" in found.said
 
 
-def test_described_nodes_keep_their_size(run):
+def test_described_nodes_keep_their_size():
     """On real nodes without room for a further pod, a rollout never ends."""
     Path("nodes.yaml").write_text(as_text(node("n1", size={"cpu": "4", "memory": "8Gi", "pods": "110"})))
-    found = run("check --event rollout --nodes nodes.yaml", workload("web", requests(cpu="3")), workload("small"))
+    found = run_on("check --event rollout --nodes nodes.yaml", workload("web", requests(cpu="3")), workload("small"))
 
-    assert cells(found) == {("web", "rollout"): "REFUTED", ("small", "rollout"): "PROVED"}
+    assert cells(found.data) == {("web", "rollout"): "REFUTED", ("small", "rollout"): "PROVED"}
 
 
-def test_a_finding_says_that_its_disk_is_assumed(run):
+def test_a_finding_says_that_its_disk_is_assumed():
     """The assumption stands in the cause unless the class is known, and the advised setting replaces it."""
     objects = workload(pod=mounts("data")), disk()
-    assumed, known = (run("check --event rollout", *objects, *more) for more in ([], [default_class()]))
-    (setting,) = re.findall(r"--set storage_classes=[\w=]+", assumed["screen"])
+    assumed, known = (run_on("check --event rollout", *objects, *more) for more in ([], [default_class()]))
+    (setting,) = re.findall(r"--set storage_classes=[\w=]+", assumed.said)
 
-    assert (assumed["code"], "assuming a network disk" in assumed["screen"]) == (1, True)
-    assert (known["code"], "assuming a network disk" in known["screen"]) == (1, False)
-    assert run(f"check --event rollout {setting}", *objects)["code"] == 0
+    assert (assumed.code, "assuming a network disk" in assumed.said) == (1, True)
+    assert (known.code, "assuming a network disk" in known.said) == (1, False)
+    assert run_on(f"check --event rollout {setting}", *objects).code == 0
 
 
-def test_a_broken_placement_blames_no_event(run, monkeypatch):
+def test_a_broken_placement_blames_no_event(monkeypatch):
     """Pods that never start on different nodes come before a rollout that hangs, which is still named."""
     monkeypatch.setattr("clusterproof.checker.recovery.proving.played_alone", lambda *_: ())
     sharing = workload("web", replicas=2, pod=mounts("data"))
-    found = run(
+    found = run_on(
         "check --event rollout --event upgrade", workload("db", pod=mounts("own")), sharing, disk(), disk("own")
     )
 
-    assert found["screen"].startswith("REFUTED replicas-converge Deployment/web expected")
-    assert "Deployment/db" in found["screen"].partition("rollout upgrade")[0]
+    assert found.said.startswith("REFUTED replicas-converge Deployment/web expected")
+    assert "Deployment/db" in found.said.partition("rollout upgrade")[0]
 
 
 @pytest.mark.parametrize(
     ("objects", "limit"),
     [([edge(0)], "the bound of 600 seconds"), ([edge(1)], "the 60 seconds after the first refutation in its group")],
 )
-def test_a_search_names_its_share_of_the_time(run, monkeypatch, objects, limit):
+def test_a_search_names_its_share_of_the_time(monkeypatch, objects, limit):
     """A check that ends long before its limit does not claim to have reached it."""
 
     def late(_check, subject, _progress):
         return stopped(GroupResult.of(subject, unexplored(subject)), seconds_bound(7)).result
 
     monkeypatch.setattr(OneCheck, "result", late)
-    found = run("check --event rollout --event upgrade", *objects)
+    found = run_on("check --event rollout --event upgrade", *objects)
 
-    assert f"The search stopped at its share of {limit}" in found["screen"]
-    assert found["cells"][-1]["reason"] == f"its share of {limit}"
+    assert f"The search stopped at its share of {limit}" in found.said
+    assert found.data["cells"][-1]["reason"] == f"its share of {limit}"
 
 
-def test_the_screen_repeats_nothing_and_drops_nothing(run):
+def test_the_screen_repeats_nothing_and_drops_nothing():
     """One assumption is told once for all its workloads, and a Job is excused instead of getting an empty row."""
     leaders = [workload(name, {"args": ["--leader-elect"]}) for name in "ab"]
-    screen = run("check --event control-plane-away", *leaders, job("once"))["screen"]
+    screen = run_on("check --event control-plane-away", *leaders, job("once")).said
 
     assert re.search(" a is assumed .* The same applies to b", screen)
     assert screen.count("although it elects a leader") == 1
@@ -184,10 +168,10 @@ def test_the_screen_repeats_nothing_and_drops_nothing(run):
     assert "Job/once -" not in screen
 
 
-def test_groups_give_the_verdicts_of_the_whole_cluster(run):
+def test_groups_give_the_verdicts_of_the_whole_cluster():
     """Without reductions the same properties fail, and a blocked drain is blamed on its own workload."""
     objects = workload(), workload("other"), budget(minAvailable=1)
-    divided, whole = (run(f"check --event upgrade --reductions {each}", *objects) for each in ("on", "off"))
+    divided, whole = (run_on(f"check --event upgrade --reductions {each}", *objects).data for each in ("on", "off"))
 
     assert cells(divided) == {("web", "upgrade"): "REFUTED", ("other", "upgrade"): "PROVED"}
     assert cells(whole) == {("web", "upgrade"): "REFUTED", ("other", "upgrade"): "UNDETERMINED"}
@@ -195,43 +179,43 @@ def test_groups_give_the_verdicts_of_the_whole_cluster(run):
         assert {each["name"] for each in found["properties"] if each["verdict"] != "PROVED"} == {"drain-is-not-blocked"}
 
 
-def test_an_unfinished_cell_takes_no_verdict_from_another(run):
+def test_an_unfinished_cell_takes_no_verdict_from_another():
     """A bound that stops the search of a large workload leaves the proof of a small one."""
-    found = run("check --event upgrade --bound states=60", workload("large", replicas=6), workload("small"))
+    found = run_on("check --event upgrade --bound states=60", workload("large", replicas=6), workload("small"))
 
-    assert found["code"] == 3
-    assert cells(found) == {("large", "upgrade"): "UNDETERMINED", ("small", "upgrade"): "PROVED"}
+    assert found.code == 3
+    assert cells(found.data) == {("large", "upgrade"): "UNDETERMINED", ("small", "upgrade"): "PROVED"}
 
 
-def test_what_no_search_has_gets_no_proof(run):
+def test_what_no_search_has_gets_no_proof():
     """The loss of one of two control-plane nodes, which have no workers, stays UNDETERMINED."""
     role = {"node-role.kubernetes.io/control-plane": "true"}
     Path("nodes.yaml").write_text(as_text(node("n1", role), node("n2", role)))
-    found = run("check --event upgrade --event worker-lost --nodes nodes.yaml", workload(), budget(minAvailable=1))
-    assert cells(found) == {("web", "upgrade"): "REFUTED", ("web", "worker-lost"): "UNDETERMINED"}
+    found = run_on("check --event upgrade --event worker-lost --nodes nodes.yaml", workload(), budget(minAvailable=1))
+    assert cells(found.data) == {("web", "upgrade"): "REFUTED", ("web", "worker-lost"): "UNDETERMINED"}
 
 
-def test_a_broken_neighbour_refutes_no_rollout(run):
+def test_a_broken_neighbour_refutes_no_rollout():
     """A workload that never starts has its own cells, also if a quota puts another into its group."""
     limit = {"apiVersion": "v1", "kind": "ResourceQuota", "metadata": {"name": "team"}, "spec": {"hard": {"cpu": "9"}}}
-    found = run("check --event rollout", workload("a", requests(cpu="1")), workload("b"), limit)
+    found = run_on("check --event rollout", workload("a", requests(cpu="1")), workload("b"), limit)
 
-    assert cells(found) == {("a", "rollout"): "PROVED", ("b", "rollout"): "REFUTED"}
+    assert cells(found.data) == {("a", "rollout"): "PROVED", ("b", "rollout"): "REFUTED"}
 
 
-def test_an_undetermined_cell_has_its_reason_beside_a_refuted_one(run):
+def test_an_undetermined_cell_has_its_reason_beside_a_refuted_one():
     """The screen says why, although the same property is REFUTED for another workload."""
-    found = run("check --event rollout --bound states=60", edge(1), workload("large", replicas=6))
+    found = run_on("check --event rollout --bound states=60", edge(1), workload("large", replicas=6))
 
-    assert "UNDETERMINED Deployment/large reason" in found["screen"]
-    assert "REFUTED replicas-converge DaemonSet/web" in found["screen"]
+    assert "UNDETERMINED Deployment/large reason" in found.said
+    assert "REFUTED replicas-converge DaemonSet/web" in found.said
 
 
-def test_invented_zones_are_named(run):
+def test_invented_zones_are_named():
     """Three pods that need a zone each cannot surge, and the screen says how many zones it has assumed."""
-    found = run("check --event rollout", workload(replicas=3, pod=apart(key=ZONE)))
+    found = run_on("check --event rollout", workload(replicas=3, pod=apart(key=ZONE)))
 
-    assert (found["code"], "is assumed to have 3 zones" in found["screen"]) == (1, True)
+    assert (found.code, "is assumed to have 3 zones" in found.said) == (1, True)
 
 
 @pytest.mark.parametrize(
@@ -241,61 +225,61 @@ def test_invented_zones_are_named(run):
         (workload(replicas=120, pod=spread()), "--workers N"),
     ],
 )
-def test_an_event_that_cannot_be_checked_is_refused(run, manifest, message):
+def test_an_event_that_cannot_be_checked_is_refused(manifest, message):
     """The message says why, and what to write."""
-    found = run("check --event rollout", manifest)
+    found = run_on("check --event rollout", manifest)
 
-    assert (found["code"], message in found["screen"]) == (2, True)
+    assert (found.code, message in found.said) == (2, True)
 
 
-def test_an_event_also_strikes_after_the_runs_of_a_cron_job(run):
+def test_an_event_also_strikes_after_the_runs_of_a_cron_job():
     """The finished pod of a Job keeps a budget from counting, and the fix leaves that pod out."""
     objects = workload(), budget(maxUnavailable=1), cron_job(job(app="web"), "0 * * * *")
-    found = run(f"{EXPLORE} --examples 1 --event upgrade --try-fixes on", *objects)
+    found = run_on(f"{EXPLORE} --examples 1 --event upgrade --try-fixes on", *objects)
 
-    assert found["code"] == 1
-    assert re.search("exclude the pods of Jobs.* tried .*found no violation of", found["screen"]), found["screen"]
+    assert found.code == 1
+    assert re.search("exclude the pods of Jobs.* tried .*found no violation of", found.said), found.said
 
 
-def test_one_accepted_cause_of_a_blocked_drain_leaves_the_other(run):
+def test_one_accepted_cause_of_a_blocked_drain_leaves_the_other():
     """Two budgets block the same drain, and accepting one of them does not pass the check."""
     objects = [each for name in "ab" for each in (workload(name), budget(name, {"app": name}, minAvailable=1))]
 
-    assert run("check --event upgrade --accept a:drain-is-not-blocked", *objects)["code"] == 1
+    assert run_on("check --event upgrade --accept a:drain-is-not-blocked", *objects).code == 1
 
 
-def test_excused_workloads_are_named(run):
+def test_excused_workloads_are_named():
     """A Deployment with a disk may wait for its worker, and a pod without a controller gets no proof."""
-    found = run("check --event worker-lost", workload(pod=mounts("data")), disk(), bare_pod("alone"))
+    found = run_on("check --event worker-lost", workload(pod=mounts("data")), disk(), bare_pod("alone"))
 
-    assert cells(found) == {("web", "worker-lost"): "PROVED", ("alone", "worker-lost"): None}
-    assert (
-        "may wait Pods of web may stay down until the lost node returns, because a volume is still" in found["screen"]
-    )
-    assert "checked for alone, because nothing replaces" in found["screen"]
+    assert cells(found.data) == {("web", "worker-lost"): "PROVED", ("alone", "worker-lost"): None}
+    assert "may wait Pods of web may stay down until the lost node returns, because a volume is still" in found.said
+    assert "checked for alone, because nothing replaces" in found.said
 
 
 @pytest.mark.parametrize("command", ["check", EXPLORE])
-def test_named_faults_and_properties_count(run, command):
+def test_named_faults_and_properties_count(command):
     """A named property replaces the question, and a named fault is added to the event."""
-    assert run(f"{command} --event container-crash --property service-available", app())["code"] == 1
-    assert run(f"{command} --event container-crash --fault crash-node=1", workload(pod=TOLERATES_ALL))["code"] == 1
+    assert run_on(f"{command} --event container-crash --property service-available", app()).code == 1
+    assert run_on(f"{command} --event container-crash --fault crash-node=1", workload(pod=TOLERATES_ALL)).code == 1
 
 
-def test_hypothesis_shrinks_and_remembers_a_scenario(run):
+def test_hypothesis_shrinks_and_remembers_a_scenario():
     """A webhook with two pods on two nodes needs two lost workers, which the database then gives at once."""
     objects = app(replicas=2, pod=apart()), webhook()
     words = "explore --event worker-lost --database kept --bound seconds=600"
-    first, again = (run(f"{words} {more}", *objects) for more in ("--seed 1 --examples 500", "--seed 2 --examples 1"))
+    first, again = (
+        run_on(f"{words} {more}", *objects) for more in ("--seed 1 --examples 500", "--seed 2 --examples 1")
+    )
 
-    assert "events worker-lost + worker-lost expected" in first["screen"]
-    assert again["code"] == 1
+    assert "events worker-lost + worker-lost expected" in first.said
+    assert again.code == 1
 
 
-def test_a_simulated_run_is_an_ordinary_trace(run):
+def test_a_simulated_run_is_an_ordinary_trace():
     """It replays and is drawn, and its pinned test fails until the manifests are mended."""
     _, flawed, mended = PAIRS["upgrade"]
-    run(f"{EXPLORE} --event upgrade --out found", *flawed)
+    run_on(f"{EXPLORE} --event upgrade --out found", *flawed)
     trace = str(next(Path("found").glob("*.json")))
 
     assert [main(["replay", trace]), main(["graph", trace]), main(["pin", trace, "pinned"])] == [0, 0, 0]
@@ -304,10 +288,10 @@ def test_a_simulated_run_is_an_ordinary_trace(run):
     assert "1 passed" in pytest_output("pinned")
 
 
-def test_the_picture_of_the_readme_is_current(run, checkout):
+def test_the_picture_of_the_readme_is_current(checkout):
     """docs/pictures/rollout.svg is what the example draws; copy it from `--out` after a change."""
     docs = checkout.root / "docs"
-    run("check --event rollout --out found", yaml.safe_load((docs / "examples/rollout/edge.yaml").read_text()))
+    run_on("check --event rollout --out found", yaml.safe_load((docs / "examples/rollout/edge.yaml").read_text()))
 
     assert next(Path("found").glob("*.svg")).read_text() == (docs / "pictures/rollout.svg").read_text()
 
@@ -318,16 +302,14 @@ def pytest_output(*words: str) -> str:
 
 
 @pytest.mark.parametrize("command", ["check --strict", EXPLORE])
-def test_the_default_warns_and_keeps_its_exit_code(run, command):
+def test_the_default_warns_and_keeps_its_exit_code(command):
     """Without the option, a rollout that never ends stands at the top, unless the user has asked something else."""
-    found = run(command, edge(1))
+    found = run_on(command, edge(1))
 
-    assert found["code"] == 0
-    assert re.match(
-        r"WARNING DaemonSet/web.*maxSurge: 0.*--event rollout.*next [^:]*:[^:]*--event all", found["screen"]
-    )
-    assert ("but web does not recover" in found["screen"]) == command.startswith("check")
-    assert "unrecovered" not in run(f"{command} --property replicas-converge", edge(1))
+    assert found.code == 0
+    assert re.match(r"WARNING DaemonSet/web.*maxSurge: 0.*--event rollout.*next [^:]*:[^:]*--event all", found.said)
+    assert ("but web does not recover" in found.said) == command.startswith("check")
+    assert "unrecovered" not in run_on(f"{command} --property replicas-converge", edge(1)).data
 
 
 @pytest.mark.parametrize(
@@ -341,11 +323,11 @@ def test_the_default_warns_and_keeps_its_exit_code(run, command):
         ("--workload web", "add --event all"),
     ],
 )
-def test_wrong_options_are_refused(run, options, message):
+def test_wrong_options_are_refused(options, message):
     """The message says what to write."""
-    found = run(f"check {options}", workload())
+    found = run_on(f"check {options}", workload())
 
-    assert (found["code"], message in found["screen"]) == (2, True)
+    assert (found.code, message in found.said) == (2, True)
 
 
 def test_tests_take_events():
@@ -357,7 +339,7 @@ def test_tests_take_events():
     assert [each.event for each in check(system_from(manifests=[edge(0)], events=["rollout"])).cells] == ["rollout"]
 
 
-def test_all_commands_and_their_next_steps_work_after_init(run, capsys):
+def test_all_commands_and_their_next_steps_work_after_init(capsys):
     """Each command reads the file that `init` has written, and advises only commands about this repository."""
     Path("k8s").mkdir()
     Path("k8s/web.yaml").write_text(as_text(app(pod=TOLERATES_ALL)))
@@ -379,29 +361,31 @@ def test_all_commands_and_their_next_steps_work_after_init(run, capsys):
     assert "after-rollout[Deployment/web] PASSED" in printed
 
 
-def test_a_finding_without_room_names_its_objects(run, monkeypatch):
+def test_a_finding_without_room_names_its_objects(monkeypatch):
     """The line for further findings says what they are about."""
     monkeypatch.setattr("clusterproof.checker.reports.findings.MAX_LINES", 0)
-    found = run("check --event rollout --workers 1", workload("a", pod=apart("a")), edge(1))
+    found = run_on("check --event rollout --workers 1", workload("a", pod=apart("a")), edge(1))
 
-    assert re.search(r"1 more, shown with -v: replicas-converge \[(Deployment/a|DaemonSet/web)\]", found["screen"])
+    assert re.search(r"1 more, shown with -v: replicas-converge \[(Deployment/a|DaemonSet/web)\]", found.said)
 
 
-def test_an_interrupted_simulation_is_named(run, monkeypatch):
+def test_an_interrupted_simulation_is_named(monkeypatch):
     """The proofs of a plain check stand after Ctrl-C, with a warning."""
 
     def interrupted(*_):
         raise KeyboardInterrupt
 
     monkeypatch.setattr("clusterproof.checker.recovery.unasked.played_alone", interrupted)
-    found = run("check", edge(1))
+    found = run_on("check", edge(1))
 
-    assert (found["code"], "Ctrl-C ended the simulation of events" in found["screen"]) == (0, True)
+    assert (found.code, "Ctrl-C ended the simulation of events" in found.said) == (0, True)
 
 
-def test_two_daemon_sets_on_one_host_port_are_told_to_change_it(run):
+def test_two_daemon_sets_on_one_host_port_are_told_to_change_it():
     """Further nodes would have the same conflict."""
-    found = run("check --event upgrade", *(workload(name, ports(80, hostPort=80), kind="DaemonSet") for name in "ab"))
+    found = run_on(
+        "check --event upgrade", *(workload(name, ports(80, hostPort=80), kind="DaemonSet") for name in "ab")
+    )
 
-    assert "Change spec.template.spec.containers[].ports[].hostPort here, or in the other pod" in found["screen"]
-    assert not re.search("add nodes|label a node", found["screen"])
+    assert "Change spec.template.spec.containers[].ports[].hostPort here, or in the other pod" in found.said
+    assert not re.search("add nodes|label a node", found.said)

@@ -2,31 +2,22 @@
 
 from __future__ import annotations
 
-from pathlib import Path
-
 import pytest
-from support.kubernetes.builder import RECREATE, as_text, disk, mounts, scaled_object, thing, with_metadata, workload
+from support.harness.commands import run_on
+from support.kubernetes.builder import RECREATE, disk, mounts, scaled_object, thing, with_metadata, workload
 
-from clusterproof.checker.cli import main
-
-pytestmark = pytest.mark.slow
+pytestmark = [pytest.mark.slow, pytest.mark.usefixtures("in_empty_folder")]
 
 
-@pytest.fixture
-def screen(tmp_path, monkeypatch, capsys):
-    """Return a function that checks some objects, which must pass, and gives the screen."""
-    monkeypatch.chdir(tmp_path)
-
-    def checking(words: str, *objects):
-        Path("app.yaml").write_text(as_text(*objects))
-        assert main(["check", "-f", "app.yaml", "--cores=1", *words.split()]) == 0
-        return " ".join(capsys.readouterr().out.split())
-
-    return checking
+def screen(words: str, *objects) -> str:
+    """Return the screen of a check that must pass."""
+    ran = run_on(f"check {words}", *objects)
+    assert ran.code == 0
+    return ran.screen
 
 
 @pytest.mark.parametrize("fields", [{"kind": "StatefulSet"}, {"pod": mounts("data"), "strategy": RECREATE}])
-def test_only_a_workload_that_may_have_pods_may_wait(screen, fields):
+def test_only_a_workload_that_may_have_pods_may_wait(fields):
     """A scaler may give it pods, although it has none."""
     words, others = "--event=worker-lost -v", (disk(), workload("other"))
     scaler = scaled_object(scaleTargetRef={"name": "web", "kind": fields.get("kind", "Deployment")}, maxReplicaCount=1)
@@ -37,7 +28,7 @@ def test_only_a_workload_that_may_have_pods_may_wait(screen, fields):
 
 
 @pytest.mark.parametrize(("account", "is_listed"), [("default", False), ("web", True)])
-def test_each_namespace_has_its_default_service_account(screen, account, is_listed):
+def test_each_namespace_has_its_default_service_account(account, is_listed):
     """Any other is in no manifest."""
     web = with_metadata(workload(pod={"serviceAccountName": account}), namespace="shop")
 
@@ -45,7 +36,7 @@ def test_each_namespace_has_its_default_service_account(screen, account, is_list
 
 
 @pytest.mark.parametrize("words", ["--event=rollout", ""])
-def test_namespaces_do_not_displace_other_assumptions(screen, words):
+def test_namespaces_do_not_displace_other_assumptions(words):
     """Only -v says that they exist from the beginning."""
     objects = [*(thing("Namespace", name) for name in "abc"), workload(pod={"serviceAccountName": "web"})]
 

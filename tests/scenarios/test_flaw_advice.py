@@ -7,6 +7,7 @@ from pathlib import Path
 from typing import Any
 
 import pytest
+from support.harness.commands import run_command
 from support.kubernetes.builder import (
     Object,
     apart,
@@ -25,8 +26,6 @@ from support.kubernetes.builder import (
     webhook,
     workload,
 )
-
-from clusterproof.checker.cli import main
 
 pytestmark = pytest.mark.slow
 
@@ -69,8 +68,9 @@ def explanation(folder: Path, objects: list[Object | str], keys: Object, name: s
     (folder / "app.yaml").write_text(as_text(*objects))
     whole = {"manifests": ["app.yaml"], "faults": CALM, "properties": sorted({name, AVAILABLE}), **keys}
     (folder / "check.yaml").write_text(json.dumps(whole))
-    assert main(["check", str(folder / "check.yaml"), "--cores=1", "--json", str(folder / "out.json")]) == 1
-    found = json.loads((folder / "out.json").read_text())["properties"]
+    ran = run_command("check", str(folder / "check.yaml"), "--cores=1", "--json", str(folder / "out.json"))
+    assert ran.code == 1
+    found = ran.data["properties"]
     return next(each["trace"]["#meta"]["why"] for each in found if each["name"] == name and each["trace"])
 
 
@@ -108,8 +108,10 @@ def test_nothing_harmful_is_proposed(tmp_path: Path, objects: list[Object | str]
     assert not why.get("trial")
 
 
-def test_half_a_fix_names_what_it_cures(tmp_path: Path, capsys: pytest.CaptureFixture[str]) -> None:
+def test_half_a_fix_names_what_it_cures(
+    tmp_path: Path,
+) -> None:
     """A data store gets no patch, so the trial claims a proof only for the other Service."""
-    explanation(tmp_path, [app("cart"), app("redis")], CRASH, AVAILABLE)
+    ran = explanation(tmp_path, [app("cart"), app("redis")], CRASH, AVAILABLE)
 
-    assert "service-available is PROVED for Service cart, and no other" in " ".join(capsys.readouterr().out.split())
+    assert "service-available is PROVED for Service cart, and no other" in ran.screen

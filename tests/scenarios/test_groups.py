@@ -5,30 +5,22 @@ from __future__ import annotations
 import json
 from collections import Counter
 from pathlib import Path
-from typing import Any
 
 import pytest
+from support.harness.commands import run_command
 from support.kubernetes.group_manifests import AWAY_FROM, service, workload
 
 from clusterproof.checker.cli import main
 from clusterproof.checker.inputs.targets import request
 from clusterproof.checker.search.shared import parallel
 
-pytestmark = pytest.mark.slow
+pytestmark = [pytest.mark.slow, pytest.mark.usefixtures("in_empty_folder")]
 
 QUIET = ("--fault", "stop-control-plane=0", "--fault", "crash-container=0", "--set", "workers=2")
 CANNOT = workload("cannot", replicas=3, spec=AWAY_FROM.format("cannot"))
 
 
-@pytest.fixture(autouse=True)
-def _in_a_directory(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> None:
-    monkeypatch.chdir(tmp_path)
-
-
-def run_of(*words: str) -> tuple[int, dict[str, Any]]:
-    """Return the exit code and the JSON of a check."""
-    code = main(["check", *words, "--try-fixes=off", "--json", "run.json"])
-    return code, json.loads(Path("run.json").read_text())
+CHECK = ("check", "--try-fixes=off", "--json=run.json")
 
 
 def write(*documents: str) -> None:
@@ -36,15 +28,15 @@ def write(*documents: str) -> None:
     Path("k8s.yaml").write_text("---\n".join(documents))
 
 
-def test_more_placements_than_can_be_listed(capsys: pytest.CaptureFixture[str]) -> None:
+def test_more_placements_than_can_be_listed() -> None:
     """Twenty workloads, which have a million placements together, are proved separately."""
     write(*(document for n in range(20) for document in (workload(f"w{n}"), service(f"w{n}"))))
-    code, data = run_of("-f", "k8s.yaml", "--fault", "stop-control-plane=0", "--bound", "seconds=600", "-v")
-    text = capsys.readouterr().out
+    ran = run_command(*CHECK, "-f", "k8s.yaml", "--fault", "stop-control-plane=0", "--bound", "seconds=600", "-v")
+    text = ran.out
 
-    verdicts = Counter((one["name"], one["verdict"]) for one in data["properties"])
+    verdicts = Counter((one["name"], one["verdict"]) for one in ran.data["properties"])
 
-    assert (code, data["exhaustive"]) == (1, True)
+    assert (ran.code, ran.data["exhaustive"]) == (1, True)
     assert {name for name, verdict in verdicts if verdict != "PROVED"} == {"service-available"}  # each has one pod
     assert verdicts["replicas-converge", "PROVED"] == 20
     assert "20 independent groups, checked separately" in text
@@ -54,12 +46,12 @@ def test_more_placements_than_can_be_listed(capsys: pytest.CaptureFixture[str]) 
 def test_one_that_is_refuted(capsys: pytest.CaptureFixture[str]) -> None:
     """A violation in one group is REFUTED, and its trace names the group and replays there."""
     write(workload("web"), CANNOT)
-    code, data = run_of("-f", "k8s.yaml", *QUIET, "--property", "replicas-converge", "--out", "traces")
-    words = {(one["object"], one["verdict"]) for one in data["properties"]}
+    ran = run_command(*CHECK, "-f", "k8s.yaml", *QUIET, "--property", "replicas-converge", "--out", "traces")
+    words = {(one["object"], one["verdict"]) for one in ran.data["properties"]}
     trace = Path("traces/replicas-converge-Deployment-cannot.json")
     request = json.loads(trace.read_text())["#meta"]["run"]["request"]
 
-    assert (code, words) == (1, {("Deployment/web", "PROVED"), ("Deployment/cannot", "REFUTED")})
+    assert (ran.code, words) == (1, {("Deployment/web", "PROVED"), ("Deployment/cannot", "REFUTED")})
     assert request["group"] == ["Deployment/cannot"]
     assert main(["replay", str(trace)]) == 0
     capsys.readouterr()
@@ -67,7 +59,9 @@ def test_one_that_is_refuted(capsys: pytest.CaptureFixture[str]) -> None:
 
 def test_a_built_in_cluster(capsys: pytest.CaptureFixture[str]) -> None:
     """The traces of the groups of a built-in cluster replay."""
-    code, _ = run_of("shop", "--fault", "stop-control-plane=0", "--property", "service-available", "--out", "traces")
+    code = run_command(
+        *CHECK, "shop", "--fault", "stop-control-plane=0", "--property", "service-available", "--out", "traces"
+    ).code
 
     assert (code, [main(["replay", str(path)]) for path in Path("traces").glob("*.json")]) == (1, [0, 0])
     capsys.readouterr()
@@ -76,34 +70,31 @@ def test_a_built_in_cluster(capsys: pytest.CaptureFixture[str]) -> None:
 def test_a_group_that_is_gone(capsys: pytest.CaptureFixture[str]) -> None:
     """A trace of objects that are no longer in the manifests is refused in one line."""
     write(workload("web"), CANNOT)
-    run_of("-f", "k8s.yaml", *QUIET, "--property", "replicas-converge", "--out", "traces")
+    run_command(*CHECK, "-f", "k8s.yaml", *QUIET, "--property", "replicas-converge", "--out", "traces")
     write(workload("web"))
-    capsys.readouterr()
 
     assert main(["replay", "traces/replicas-converge-Deployment-cannot.json"]) == 2
     assert "the manifests have changed: Deployment/cannot is gone" in capsys.readouterr().err
 
 
-def test_stopping_at_the_first(capsys: pytest.CaptureFixture[str]) -> None:
+def test_stopping_at_the_first() -> None:
     """With --stop-at-first, groups after the first refutation are not checked, and their reason says so."""
     write(CANNOT, workload("web"))
-    code, data = run_of("-f", "k8s.yaml", *QUIET, "--property", "replicas-converge", "--stop-at-first")
-    words = {one["object"]: (one["verdict"], one["reason"]) for one in data["properties"]}
-    capsys.readouterr()
+    ran = run_command(*CHECK, "-f", "k8s.yaml", *QUIET, "--property", "replicas-converge", "--stop-at-first")
+    words = {one["object"]: (one["verdict"], one["reason"]) for one in ran.data["properties"]}
 
-    assert code == 1
+    assert ran.code == 1
     assert words["Deployment/cannot"][0] == "REFUTED"
     assert words["Deployment/web"] == ("UNDETERMINED", "stopped at the first refutation")
 
 
 def test_a_refutation_shortens_only_its_own_group(
-    monkeypatch: pytest.MonkeyPatch, capsys: pytest.CaptureFixture[str]
+    monkeypatch: pytest.MonkeyPatch,
 ) -> None:
     """Without any time after a refutation, the next group is still proved."""
     monkeypatch.setattr(request, "MORE_SECONDS", 0.0)
     write(CANNOT, workload("web"))
-    _, data = run_of("-f", "k8s.yaml", *QUIET, "--property", "replicas-converge", "--cores", "1")
-    capsys.readouterr()
+    data = run_command(*CHECK, "-f", "k8s.yaml", *QUIET, "--property", "replicas-converge", "--cores", "1").data
 
     assert [(one["object"], one["verdict"]) for one in data["properties"]] == [
         ("Deployment/cannot", "REFUTED"),
@@ -112,37 +103,38 @@ def test_a_refutation_shortens_only_its_own_group(
 
 
 def test_a_limit_for_the_memory_of_all_processes(
-    monkeypatch: pytest.MonkeyPatch, capsys: pytest.CaptureFixture[str]
+    monkeypatch: pytest.MonkeyPatch,
 ) -> None:
     """Groups for which a share of the memory is not enough are checked again with all of it."""
     write(workload("web"), CANNOT)
     monkeypatch.setattr(parallel, "MIN_BYTES", 1)
     monkeypatch.setattr(parallel, "resident_bytes", lambda: (4 << 30) - 1000)
-    code, data = run_of("-f", "k8s.yaml", *QUIET, "--property", "replicas-converge", "--bound", "memory=4GiB")
-    capsys.readouterr()
+    ran = run_command(*CHECK, "-f", "k8s.yaml", *QUIET, "--property", "replicas-converge", "--bound", "memory=4GiB")
 
-    assert code == 1
-    assert [(one["object"], one["verdict"]) for one in data["properties"]] == [
+    assert ran.code == 1
+    assert [(one["object"], one["verdict"]) for one in ran.data["properties"]] == [
         ("Deployment/web", "PROVED"),
         ("Deployment/cannot", "REFUTED"),
     ]
 
 
-def test_properties_by_name(capsys: pytest.CaptureFixture[str]) -> None:
+def test_properties_by_name() -> None:
     """A property that is selected by name is UNDETERMINED only if it makes no claim about any group."""
     write(workload("web"), service("web"), workload("db"))
-    code, data = run_of("-f", "k8s.yaml", *QUIET, "--property", "endpoints-eventually-right")
-    drained, more = run_of("-f", "k8s.yaml", *QUIET, "--property", "drain-terminates")
-    capsys.readouterr()
+    ran = run_command(*CHECK, "-f", "k8s.yaml", *QUIET, "--property", "endpoints-eventually-right")
+    more = run_command(*CHECK, "-f", "k8s.yaml", *QUIET, "--property", "drain-terminates")
 
-    assert (code, [one["object"] for one in data["properties"]]) == (0, ["Service/web"])
-    assert (drained, {one["verdict"] for one in more["properties"]}) == (3, {"UNDETERMINED"})
+    assert (ran.code, [one["object"] for one in ran.data["properties"]]) == (0, ["Service/web"])
+    assert (more.code, {one["verdict"] for one in more.data["properties"]}) == (3, {"UNDETERMINED"})
 
 
 @pytest.mark.parametrize(
     ("action", "verdict"), [("cordon: kind-worker", "PROVED"), ("delete: pod/web-a", "UNDETERMINED")]
 )
-def test_room_that_somebody_else_may_take(action: str, verdict: str, capsys: pytest.CaptureFixture[str]) -> None:
+def test_room_that_somebody_else_may_take(
+    action: str,
+    verdict: str,
+) -> None:
     """Node capacity is not proved if a separately checked workload may need more room than its share.
 
     A node has 4 cores, which is room for two pods of each workload. A deleted pod stays there while it terminates,
@@ -150,20 +142,21 @@ def test_room_that_somebody_else_may_take(action: str, verdict: str, capsys: pyt
     """
     write(workload("web", replicas=2, cpu="900m"), workload("db", cpu="900m"))
     Path("check.yaml").write_text(f"target: ''\nmanifests: k8s.yaml\nactions: [{{{action}}}]\n")
-    _, data = run_of("check.yaml", *QUIET, "--property", "node-capacity")
-    capsys.readouterr()
+    data = run_command(*CHECK, "check.yaml", *QUIET, "--property", "node-capacity").data
 
     assert {one["verdict"] for one in data["properties"]} == {verdict}
     if verdict == "UNDETERMINED":
         assert "a workload may take another one's resources on a node" in data["properties"][0]["reason"]
 
 
-def test_what_compares_all_objects_is_asked_of_all(capsys: pytest.CaptureFixture[str]) -> None:
+def test_what_compares_all_objects_is_asked_of_all() -> None:
     """A property that compares an object with all others is not checked in separate groups."""
     write(workload("web"), workload("db"))
-    run_of("-f", "k8s.yaml", *QUIET, "--property", "fresh-uids", "--property", "replicas-converge", "-v")
-    together = capsys.readouterr().out
-    run_of("-f", "k8s.yaml", *QUIET, "--property", "replicas-converge", "-v")
+    ran = run_command(
+        *CHECK, "-f", "k8s.yaml", *QUIET, "--property", "fresh-uids", "--property", "replicas-converge", "-v"
+    )
+    together = ran.out
+    ran = run_command(*CHECK, "-f", "k8s.yaml", *QUIET, "--property", "replicas-converge", "-v")
 
     assert "groups" not in together
-    assert "2 independent groups" in capsys.readouterr().out
+    assert "2 independent groups" in ran.out

@@ -2,26 +2,20 @@
 
 from __future__ import annotations
 
-from pathlib import Path
-
 import pytest
+from support.harness.commands import Ran
 from support.kubernetes import dumps
 from support.kubernetes.builder import Object, apart, budget, node, thing
-from support.kubernetes.full_nodes import Checked, asking, cell_of, checked, nodes
+from support.kubernetes.full_nodes import asking, cell_of, checked, nodes
 
 from clusterproof.models.kubernetes.api.topology import ZONE
 
-pytestmark = pytest.mark.slow
+pytestmark = [pytest.mark.slow, pytest.mark.usefixtures("in_empty_folder")]
 
 KARPENTER, AKS = {"karpenter.sh/nodepool": "main"}, {"kubernetes.azure.com/agentpool": "main"}
 NEIGHBOURS = [asking("web"), asking("mail")]
 APART = asking("web", "100m", 2, pod=apart())
 SHORTAGES = {"neighbours": NEIGHBOURS, "large pods": [asking("web", 2, 2)], "anti-affinity": [APART]}
-
-
-@pytest.fixture(autouse=True)
-def _in_empty_folder(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> None:
-    monkeypatch.chdir(tmp_path)
 
 
 def pool(labels: dict[str, str], count: int = 2) -> list[Object]:
@@ -34,9 +28,9 @@ def limited(cpu: int) -> Object:
     return thing("NodePool", "main", "karpenter.sh/v1", spec={"limits": {"cpu": cpu}})
 
 
-def is_conditional(found: Checked) -> bool:
+def is_conditional(found: Ran) -> bool:
     """Return whether the run passes, and web needs a new node."""
-    return found.exit_code == 0 and "new-node" in cell_of(found)[1] and "REFUTED" not in found.screen
+    return found.code == 0 and "new-node" in cell_of(found)[1] and "REFUTED" not in found.screen
 
 
 @pytest.mark.parametrize("event", ["--event=worker-lost", "--event=rollout"])
@@ -44,13 +38,13 @@ def is_conditional(found: Checked) -> bool:
 def test_a_pool_grows_up_to_its_maximum(name: str, event: str) -> None:
     """One further node ends each of these shortages."""
     assert is_conditional(checked([*SHORTAGES[name], limited(6)], pool(KARPENTER), event))
-    assert checked([*SHORTAGES[name], limited(5)], pool(KARPENTER), event).exit_code == 1
+    assert checked([*SHORTAGES[name], limited(5)], pool(KARPENTER), event).code == 1
 
 
 def test_strict_fails_only_if_a_node_is_needed() -> None:
     """A pool with a spare node has no condition."""
-    assert checked([APART], pool(KARPENTER), "--strict").exit_code == 3
-    assert checked([APART], pool(KARPENTER, 3), "--strict").exit_code == 0
+    assert checked([APART], pool(KARPENTER), "--strict").code == 3
+    assert checked([APART], pool(KARPENTER, 3), "--strict").code == 0
 
 
 def test_a_new_node_must_take_the_pod() -> None:
@@ -59,14 +53,14 @@ def test_a_new_node_must_take_the_pod() -> None:
     agent = asking("agent", 1, kind="DaemonSet", pod={"nodeSelector": KARPENTER})
 
     assert is_conditional(checked([asking("web", 2, 3)], workers))
-    assert checked([asking("web", 2, 2, "fixed")], workers).exit_code == 1
-    assert checked([asking("web", 2, 2), agent], workers, "--workload=web").exit_code == 1
+    assert checked([asking("web", 2, 2, "fixed")], workers).code == 1
+    assert checked([asking("web", 2, 2), agent], workers, "--workload=web").code == 1
 
 
 def test_a_local_volume_gets_no_new_node() -> None:
     """A further pod of a rollout can only use the nodes that its volume selects."""
 
-    def found(key: str, *values: str) -> Checked:
+    def found(key: str, *values: str) -> Ran:
         terms = [{"matchExpressions": [{"key": key, "operator": "In", "values": [*values]}]}]
         common, size = {"accessModes": ["ReadWriteMany"], "storageClassName": ""}, {"storage": "1Gi"}
         volume = {"capacity": size, "nfs": {"server": "nas", "path": "/"}}
@@ -79,7 +73,7 @@ def test_a_local_volume_gets_no_new_node() -> None:
         return checked([*objects, asking("mail")], pool(KARPENTER), "--event=rollout", "--workload=web")
 
     assert is_conditional(found("karpenter.sh/nodepool", "main"))
-    assert found("kubernetes.io/hostname", "main-0", "main-1").exit_code == 1
+    assert found("kubernetes.io/hostname", "main-0", "main-1").code == 1
 
 
 def test_a_provider_adds_a_node_only_for_a_drain() -> None:
@@ -87,13 +81,13 @@ def test_a_provider_adds_a_node_only_for_a_drain() -> None:
     objects = [asking("web", 1, 4), budget()]
 
     assert is_conditional(checked(objects, pool(AKS), "--event=upgrade"))
-    assert checked(objects, pool({}), "--event=upgrade").exit_code == 1
-    assert checked(objects, pool(AKS)).exit_code == 1
+    assert checked(objects, pool({}), "--event=upgrade").code == 1
+    assert checked(objects, pool(AKS)).code == 1
 
 
 def test_another_flaw_is_still_found() -> None:
     """No node opens a closed budget."""
-    assert checked([asking("web", 2, 3), budget(maxUnavailable=0)], pool(KARPENTER), "--event=upgrade").exit_code == 1
+    assert checked([asking("web", 2, 3), budget(maxUnavailable=0)], pool(KARPENTER), "--event=upgrade").code == 1
 
 
 def test_the_first_deployment_uses_up_the_maximum() -> None:
@@ -101,7 +95,7 @@ def test_the_first_deployment_uses_up_the_maximum() -> None:
     objects = [*NEIGHBOURS, asking("api")]
 
     assert is_conditional(checked(objects, pool(KARPENTER)))
-    assert checked([*objects, limited(6)], pool(KARPENTER)).exit_code != 0
+    assert checked([*objects, limited(6)], pool(KARPENTER)).code != 0
 
 
 def test_a_pending_pod_has_got_no_node() -> None:
@@ -110,7 +104,7 @@ def test_a_pending_pod_has_got_no_node() -> None:
     pods = [dumps.changed(each, "spec", containers=[dumps.container("web", cpu="2")]) for each in pods]
 
     assert is_conditional(checked([asking("web", 2, 2), *pods[:2]], pool(KARPENTER)))
-    assert checked([asking("web", 2, 3), *pods], pool(KARPENTER)).exit_code == 1
+    assert checked([asking("web", 2, 3), *pods], pool(KARPENTER)).code == 1
 
 
 def test_a_preempted_pod_needs_a_new_node_too() -> None:
@@ -118,14 +112,14 @@ def test_a_preempted_pod_needs_a_new_node_too() -> None:
     urgent = asking("dns", pod={"priorityClassName": "system-cluster-critical"})
 
     assert is_conditional(checked([asking("web"), urgent], pool(KARPENTER)))
-    assert checked([asking("web", pool="fixed"), urgent], [*nodes(1, "fixed"), *pool(KARPENTER, 1)]).exit_code != 0
+    assert checked([asking("web", pool="fixed"), urgent], [*nodes(1, "fixed"), *pool(KARPENTER, 1)]).code != 0
 
 
 @pytest.mark.parametrize("name", ["neighbours", "anti-affinity"])
 def test_explore_does_not_fail_on_the_condition(name: str) -> None:
     """That includes the scenarios in which several workers are lost."""
     assert is_conditional(checked(SHORTAGES[name], pool(KARPENTER), "--examples=20", command="explore"))
-    assert checked(SHORTAGES[name], pool({}), "--examples=20", command="explore").exit_code == 1
+    assert checked(SHORTAGES[name], pool({}), "--examples=20", command="explore").code == 1
 
 
 @pytest.mark.parametrize(("zones", "is_enough"), [("ab", True), ("abc", True), ("aabc", False)])
@@ -135,4 +129,4 @@ def test_the_last_node_goes_to_a_zone_that_is_left(zones: str, *, is_enough: boo
 
     found = checked([asking("web", 2, len(zones)), limited(2 * len(zones) + 2)], workers, "--event=zone-lost")
 
-    assert (found.exit_code, is_conditional(found)) == (0 if is_enough else 1, is_enough)
+    assert (found.code, is_conditional(found)) == (0 if is_enough else 1, is_enough)

@@ -8,9 +8,9 @@ import pickle
 from pathlib import Path
 
 import pytest
+from support.harness.commands import run_command
 from support.kubernetes.builder import HOSTNAME
 from support.kubernetes.dumps import budget, changed, node, pod, workload
-from support.kubernetes.tight_clusters import command
 
 from clusterproof.checker.inputs.targets.request import Request
 from clusterproof.checker.inputs.targets.subject import Preparation
@@ -74,7 +74,7 @@ def test_only_the_selected_group_is_built(monkeypatch, tmp_path):
 
     def cells(*words: str) -> list[dict]:
         built.clear()
-        command("check", "-f", "dump.json", "--event=worker-lost", "--cores=1", "--json=out.json", *words)
+        run_command("check", "-f", "dump.json", "--event=worker-lost", "--cores=1", "--json=out.json", *words)
         return json.loads(Path("out.json").read_text())["cells"]
 
     whole = cells()

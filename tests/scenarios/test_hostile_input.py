@@ -10,6 +10,7 @@ from collections.abc import Callable
 from pathlib import Path
 
 import pytest
+from support.harness.commands import run_command
 
 from clusterproof.checker.cli import main
 from clusterproof.models.kubernetes.manifests import files
@@ -54,17 +55,19 @@ CHAIN = "a0: &a0 {x: 1}\n" + "".join(f"a{n}: &a{n} {'[' * 50}*a{n - 1}{']' * 50}
 
 
 @pytest.fixture
-def refused(tmp_path: Path, monkeypatch: pytest.MonkeyPatch, capsys: pytest.CaptureFixture[str]) -> Callable[..., str]:
+def refused(
+    tmp_path: Path,
+    monkeypatch: pytest.MonkeyPatch,
+) -> Callable[..., str]:
     """Return a function that runs a command, asserts that it is refused within seconds, and returns the line."""
     monkeypatch.chdir(tmp_path)
 
     def run(*words: str) -> str:
         started = time.monotonic()
-        code = main(words)
-        captured = capsys.readouterr()
+        ran = run_command(*words)
 
-        assert (code, captured.out) == (2, "")
-        line = captured.err.removeprefix("clusterproof: ").removesuffix("\n")
+        assert (ran.code, ran.out) == (2, "")
+        line = ran.err.removeprefix("clusterproof: ").removesuffix("\n")
         assert line.isprintable()
         assert time.monotonic() - started < PATIENCE_SECONDS
         return line

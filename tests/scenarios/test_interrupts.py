@@ -9,10 +9,10 @@ import signal
 from pathlib import Path
 
 import pytest
+from support.harness.commands import Ran, run_on
 from support.kubernetes import drills
 from support.kubernetes.builder import (
     app,
-    as_text,
     autoscaler,
     budget,
     mounts,
@@ -30,7 +30,7 @@ from clusterproof.checker.running import confirming
 from clusterproof.checker.search.engines.learned.graphs.compressed_graph import CompressedGraph
 from clusterproof.checker.search.simulator import Simulator
 
-pytestmark = pytest.mark.slow
+pytestmark = [pytest.mark.slow, pytest.mark.usefixtures("in_empty_folder")]
 
 BLOCKED = (workload("a"), workload("b"), budget("b", {"app": "b"}, minAvailable=1))
 """Two groups, of which the second blocks a drain."""
@@ -64,31 +64,26 @@ def press(monkeypatch):
     return pressing
 
 
-@pytest.fixture
-def check(tmp_path, monkeypatch):
-    """Return a function that checks some objects, and gives the JSON, or None without a report."""
-    monkeypatch.chdir(tmp_path)
-
-    def checking(options: str, *objects):
-        Path("app.yaml").write_text(as_text(*(each for each in objects if each["kind"] != "Node")))
-        Path("nodes.yaml").write_text(nodes := as_text(*(each for each in objects if each["kind"] == "Node")))
-        described = ["--nodes=nodes.yaml"] if nodes.strip() else []
-        main(["check", "-f", "app.yaml", "--cores=1", "--json=out.json", *described, *options.split()])
-        return json.loads(Path("out.json").read_text()) if Path("out.json").exists() else None
-
-    return checking
+def check(options: str, *objects) -> Ran:
+    """Check some objects on the Nodes among them, and try the fixes."""
+    nodes = [each for each in objects if each["kind"] == "Node"]
+    return run_on(f"check --try-fixes=auto {options}", *(each for each in objects if each not in nodes), nodes=nodes)
 
 
 def verdicts(found) -> list[str]:
     return [each["verdict"] for each in found["cells"]]
 
 
-def test_planning_ends_without_a_check(check, press, capsys):
+def test_planning_ends_without_a_check(
+    press,
+):
     """Ctrl-C after the last group was planned is not lost."""
     steps = press("recovery.planning.excused_lines")
 
-    assert (check("--event upgrade", *BLOCKED), steps) == (None, [])
-    assert capsys.readouterr().err == "clusterproof: interrupted\n"
+    ran = check("--event upgrade", *BLOCKED)
+
+    assert (ran.json_text, steps) == (None, [])
+    assert ran.err == "clusterproof: interrupted\n"
 
 
 @pytest.mark.parametrize(
@@ -102,53 +97,57 @@ def test_planning_ends_without_a_check(check, press, capsys):
         ("recovery.event_search.EventSearch.searched", SCALED),
     ],
 )
-def test_a_stage_ends_at_once(check, press, stage, objects):
+def test_a_stage_ends_at_once(press, stage, objects):
     """No step is simulated after Ctrl-C, and what has not ended proves nothing."""
     steps = press(stage)
     found = check("--event upgrade --event rollout", *objects)
 
-    assert (found["interrupted"], found["exit_code"], steps) == (True, 3, [])
-    assert set(verdicts(found)) == {"UNDETERMINED"}
+    assert (found.data["interrupted"], found.data["exit_code"], steps) == (True, 3, [])
+    assert set(verdicts(found.data)) == {"UNDETERMINED"}
 
 
 @pytest.mark.parametrize(
     ("audit", "options"),
     [("search.engines.termination.engine.RandomRuns", "--event upgrade"), ("check.audit._Runs", "")],
 )
-def test_an_audit_ends_at_once(check, press, audit, options):
+def test_an_audit_ends_at_once(press, audit, options):
     """The proof stays, as it does at the time limit, and the result says that its audit was cut short."""
     press(audit)
     found = check(f"--property replicas-converge {options}", workload(replicas=2))
 
-    assert {each["verdict"] for each in found["properties"]} == {"PROVED"}
-    assert found["audit"]["stopped_by"] == "interrupted"
+    assert {each["verdict"] for each in found.data["properties"]} == {"PROVED"}
+    assert found.data["audit"]["stopped_by"] == "interrupted"
 
 
-def test_a_finding_of_a_simulation_is_kept(check, press):
+def test_a_finding_of_a_simulation_is_kept(press):
     """The report has what the screen has already shown, although the group's simulations have not ended."""
     press("recovery.proving.report_refuted")
     found = check("--event upgrade", *BLOCKED)
 
-    assert (found["exit_code"], sorted(verdicts(found))) == (1, ["REFUTED", "UNDETERMINED"])
+    assert (found.data["exit_code"], sorted(verdicts(found.data))) == (1, ["REFUTED", "UNDETERMINED"])
 
 
 @pytest.mark.parametrize("stage", ["recovery.proving.joined_cells", "cli.commands.check.check_report"])
-def test_a_late_signal_loses_no_report(check, press, stage):
+def test_a_late_signal_loses_no_report(press, stage):
     """After the last search, Ctrl-C changes no verdict, and the files are written."""
     press(stage)
 
-    assert sorted(verdicts(check("--event upgrade", *BLOCKED))) == ["PROVED", "REFUTED"]
+    assert sorted(verdicts(check("--event upgrade", *BLOCKED).data)) == ["PROVED", "REFUTED"]
 
 
-def test_a_dropped_stage_is_named(check, press, capsys):
+def test_a_dropped_stage_is_named(
+    press,
+):
     """No reason of a verdict says that Ctrl-C came, so a warning does."""
     press("recovery.proving.joined_cells")
 
-    assert check("--event upgrade --try-fixes off", *BLOCKED)["interrupted"]
-    assert "Ctrl-C ended the check early" in capsys.readouterr().out
+    ran = check("--event upgrade --try-fixes off", *BLOCKED)
+
+    assert ran.data["interrupted"]
+    assert "Ctrl-C ended the check early" in ran.out
 
 
-def test_a_crowded_cluster_keeps_its_finding(check, press, monkeypatch):
+def test_a_crowded_cluster_keeps_its_finding(press, monkeypatch):
     """A counterexample counts only once the whole cluster has repeated it, which gets a moment after Ctrl-C."""
     crowded = (workload(name, container=requests(cpu="1500m"), replicas=2) for name in "ab")
     nodes = (node(name, size={"cpu": "4", "memory": "8Gi", "pods": "110"}) for name in ("n1", "n2", "n3"))
@@ -156,10 +155,10 @@ def test_a_crowded_cluster_keeps_its_finding(check, press, monkeypatch):
     press("running.separate_groups.with_confirmation")
     found = check("--fault crash-node=1 --property service-available --try-fixes off", *crowded, service("a"), *nodes)
 
-    assert (found["interrupted"], found["exit_code"]) == (True, 1)
+    assert (found.data["interrupted"], found.data["exit_code"]) == (True, 1)
 
 
-def test_half_a_trial_is_no_trial(check, press, monkeypatch):
+def test_half_a_trial_is_no_trial(press, monkeypatch):
     """The search that is missing could show that the fix does harm."""
     check_subject = check_trials.check_subject
 
@@ -170,11 +169,11 @@ def test_half_a_trial_is_no_trial(check, press, monkeypatch):
     monkeypatch.setattr(check_trials, "check_subject", with_a_signal)
     found = check("--event upgrade --event worker-lost", *BLOCKED[1:])
 
-    assert found["exit_code"] == 1
-    assert '"effect": "not tried"' in json.dumps(found)
+    assert found.data["exit_code"] == 1
+    assert '"effect": "not tried"' in json.dumps(found.data)
 
 
-def test_the_page_gets_few_stories(check, press, monkeypatch):
+def test_the_page_gets_few_stories(press, monkeypatch):
     """Each story may need a system of its own, so the page says how many it lacks."""
     monkeypatch.setattr(html_report, "STORIES_AFTER_CTRL_C", 1)
     press("cli.commands.check.check_report")

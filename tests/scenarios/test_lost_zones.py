@@ -2,13 +2,13 @@
 
 from __future__ import annotations
 
-import json
 from pathlib import Path
 
 import attrs
 import pytest
+from support.harness.commands import Ran, run_on
 from support.kubernetes import dumps
-from support.kubernetes.builder import apart, app, as_text, disk, job, mounts, node, requests, spread, webhook, workload
+from support.kubernetes.builder import apart, app, disk, job, mounts, node, requests, spread, webhook, workload
 
 from clusterproof.checker.cli import main
 from clusterproof.checker.recovery import proving
@@ -17,7 +17,7 @@ from clusterproof.checker.search.cluster_simulator.scenarios import ScenarioPlay
 from clusterproof.checker.search.simulator import LimitError
 from clusterproof.models.kubernetes.api.topology import ETCD_ROLE, ZONE
 
-pytestmark = pytest.mark.slow
+pytestmark = [pytest.mark.slow, pytest.mark.usefixtures("in_empty_folder")]
 
 SIZE = {"cpu": "4", "memory": "16Gi", "pods": "110"}
 ROLE = "node-role.kubernetes.io/control-plane"
@@ -34,19 +34,9 @@ def servers(zones: str, *, take_pods: bool = False) -> list[dict]:
     return [node(f"s{i}", {ZONE: zone, ROLE: ""}, SIZE, taints=taints) for i, zone in enumerate(zones)]
 
 
-@pytest.fixture(autouse=True)
-def _in_an_empty_folder(tmp_path, monkeypatch):
-    monkeypatch.chdir(tmp_path)
-
-
-def ask(objects, nodes, options: str = "", command: str = "check", event: str = "zone-lost") -> tuple[int, dict]:
-    """Return the exit code and the JSON."""
-    Path("app.yaml").write_text(as_text(*objects))
-    if nodes:
-        Path("nodes.yaml").write_text(as_text(*nodes))
-        options += " --nodes nodes.yaml"
-    code = main(f"{command} -f app.yaml --event {event} --cores 1 --try-fixes off --json out.json {options}".split())
-    return code, {} if code == 2 else json.loads(Path("out.json").read_text())
+def ask(objects, nodes, options: str = "", command: str = "check", event: str = "zone-lost") -> Ran:
+    """Ask about an event on some nodes."""
+    return run_on(f"{command} --event {event} {options}", *objects, nodes=nodes)
 
 
 def words(result: dict, event: str = "zone-lost") -> dict[str, str]:
@@ -93,31 +83,38 @@ CASES = {
 @pytest.mark.parametrize(("objects", "nodes", "options", "wanted"), CASES.values(), ids=CASES)
 def test_the_cells_of_a_lost_zone(objects, nodes, options, wanted):
     """A flawed cluster is refuted, a mended one is simulated, and what no run shows has no answer."""
-    code, result = ask(objects, nodes, options)
+    ran = ask(objects, nodes, options)
 
-    assert (code, {*words(result).values()}) == (wanted, {{0: "simulated", 1: "REFUTED", 3: "UNDETERMINED"}[wanted]})
+    assert (ran.code, {*words(ran.data).values()}) == (
+        wanted,
+        {{0: "simulated", 1: "REFUTED", 3: "UNDETERMINED"}[wanted]},
+    )
 
 
 @pytest.mark.parametrize(("zones", "wanted"), [("aab", (1, "REFUTED")), ("aabb", (0, "none found"))])
 def test_explore_loses_each_zone(zones, wanted):
     """The random search plays the same event."""
-    code, result = ask(web(**apart()), workers(zones), "--examples 2", "explore")
+    ran = ask(web(**apart()), workers(zones), "--examples 2", "explore")
 
-    assert (code, words(result)["web"]) == wanted
+    assert (ran.code, words(ran.data)["web"]) == wanted
 
 
 @pytest.mark.parametrize("zones", ["", "aa"])
-def test_it_needs_described_zones(zones, capsys):
+def test_it_needs_described_zones(
+    zones,
+):
     """Assumed nodes and a single zone are refused with the label to give."""
-    assert ask(web(), workers(zones))[0] == 2
-    assert ZONE in capsys.readouterr().err
+    ran = ask(web(), workers(zones))
+
+    assert ran.code == 2
+    assert ZONE in ran.err
 
 
 @pytest.mark.parametrize(("homes", "needs_a_drain"), [(("n1", "n3"), False), (("n1", "n2"), True)])
 def test_it_begins_where_the_dump_has_the_pods(homes, needs_a_drain):
     """A webhook that guards its own pods survives only while they run in two zones, and the trace replays."""
     pods = [dumps.pod(f"web-{i}", home) for i, home in enumerate(homes)]
-    _, result = ask([*dumps.NODES, *dumps.workload("web"), webhook(), *pods], (), "--out traces")
+    result = ask([*dumps.NODES, *dumps.workload("web"), webhook(), *pods], (), "--out traces").data
 
     assert words(result) == {"web": "REFUTED"}
     assert bool(result.get("scenarios", {}).get("after_a_drain")) == needs_a_drain
@@ -126,7 +123,7 @@ def test_it_begins_where_the_dump_has_the_pods(homes, needs_a_drain):
 
 def test_a_shortage_has_all_nodes_of_the_zone():
     """The advice copies a node that is left."""
-    _, result = ask([workload("web", requests(cpu=3), replicas=2)], workers("aab"))
+    result = ask([workload("web", requests(cpu=3), replicas=2)], workers("aab")).data
 
     assert [(each["struck"], each["like"]) for each in result["shortages"]] == [(["n0", "n1"], "n2")]
 
@@ -134,16 +131,16 @@ def test_a_shortage_has_all_nodes_of_the_zone():
 def test_pods_that_wait_for_their_zone_are_named():
     """A disk or a selector excuses its pods, and a Job is not asked."""
     wiki = workload("wiki", pod=mounts("data"), replicas=1)
-    code, result = ask([wiki, disk(), dumps.pod("wiki-x", "n0"), job(), *web(nodeSelector={ZONE: "a"})], workers("aab"))
+    ran = ask([wiki, disk(), dumps.pod("wiki-x", "n0"), job(), *web(nodeSelector={ZONE: "a"})], workers("aab"))
 
-    assert (code, words(result)) == (0, {"wiki": "simulated", "web": "simulated", "migrate": "-"})
-    assert [each.split()[0] for each in result["excused"][:2]] == ["Pod/wiki-x", "Deployment/web"]
+    assert (ran.code, words(ran.data)) == (0, {"wiki": "simulated", "web": "simulated", "migrate": "-"})
+    assert [each.split()[0] for each in ran.data["excused"][:2]] == ["Pod/wiki-x", "Deployment/web"]
 
 
 def test_the_other_events_keep_their_cells():
     """`all` lacks the event, and adding it changes no other cell."""
     objects = [workload(pod={"nodeSelector": {ZONE: "a"}}, replicas=1)]
-    alone, both = (ask(objects, workers("aab"), more, event="all")[1] for more in ("", "--event zone-lost"))
+    alone, both = (ask(objects, workers("aab"), more, event="all").data for more in ("", "--event zone-lost"))
 
     assert [each for each in both["cells"] if each["event"] != "zone-lost"] == alone["cells"]
     assert (words(both), words(both, "worker-lost")) == ({"web": "simulated"}, {"web": "PROVED"})
@@ -157,7 +154,7 @@ def test_a_run_that_does_not_end_is_no_answer(monkeypatch):
 
     monkeypatch.setattr(ScenarioPlayer, "_make", give_up)
 
-    assert words(ask(web(), workers("ab"))[1]) == {"web": "UNDETERMINED"}
+    assert words(ask(web(), workers("ab")).data) == {"web": "UNDETERMINED"}
 
 
 def test_a_doubt_about_the_room_is_no_answer(monkeypatch):
@@ -168,4 +165,4 @@ def test_a_doubt_about_the_room_is_no_answer(monkeypatch):
 
     monkeypatch.setattr(proving, "with_shortages", with_doubts)
 
-    assert words(ask(web(), workers("ab"))[1]) == {"web": "UNDETERMINED"}
+    assert words(ask(web(), workers("ab")).data) == {"web": "UNDETERMINED"}

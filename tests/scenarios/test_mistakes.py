@@ -5,10 +5,11 @@ from __future__ import annotations
 import json
 import shutil
 from pathlib import Path
-from typing import Any, NamedTuple
+from typing import Any
 from xml.etree import ElementTree as ET
 
 import pytest
+from support.harness.commands import Ran, run_on
 from support.kubernetes.builder import (
     Object,
     as_text,
@@ -27,7 +28,7 @@ from clusterproof import Bounds
 from clusterproof.checker.cli import main
 from clusterproof.testing import PropertyFailed, SpecWarning, check, explore, system_from
 
-pytestmark = pytest.mark.slow
+pytestmark = [pytest.mark.slow, pytest.mark.usefixtures("in_empty_folder")]
 pytest_plugins = ["pytester"]
 
 WEB, CART = workload(), workload("cart")
@@ -38,65 +39,42 @@ ACCOUNT = thing("ServiceAccount", "shop-web")
 HELM = {"app.kubernetes.io/managed-by": "Helm"}
 
 
-class Ran(NamedTuple):
-    """The exit code, the screen in one line, and the JSON."""
-
-    code: int
-    screen: str
-    data: Any
-
-    @property
-    def mistakes(self) -> list[str]:
-        """The effect and the code of each mistake."""
-        return [f"{each['effect']} {each['code']}" for each in self.data["mistakes"]]
+def mistakes_of(ran: Ran) -> list[str]:
+    """Return the effect and the code of each mistake."""
+    return [f"{each['effect']} {each['code']}" for each in ran.data["mistakes"]]
 
 
-@pytest.fixture(autouse=True)
-def _empty_folder(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> None:
-    monkeypatch.chdir(tmp_path)
-
-
-@pytest.fixture
-def run(capsys: pytest.CaptureFixture[str]) -> Any:
-    """Return a function that checks some objects. old: the objects for --from."""
-
-    def ran(
-        objects: list[Object], options: str = "", *, old: list[Object] | None = None, command: str = "check"
-    ) -> Ran:
-        words = ["--event=container-crash", "--cores=1", "--try-fixes=off", "--json=out.json", *options.split()]
-        for flag, name, content in (("-f", "app.yaml", objects), ("--from", "old.yaml", old)):
-            if content:
-                Path(name).write_text(as_text(*content))
-                words += [flag, name]
-        code = main([*command.split(), *words])
-        return Ran(code, " ".join("".join(capsys.readouterr()).split()), json.loads(Path("out.json").read_text()))
-
-    return ran
+def run(objects: list[Object], options: str = "", *, old: list[Object] | None = None, command: str = "check") -> Ran:
+    """Ask about the cheapest event. old: the objects for --from."""
+    if old:
+        Path("old.yaml").write_text(as_text(*old))
+        options += " --from old.yaml"
+    return run_on(f"{command} --event=container-crash {options}", *objects)
 
 
 @pytest.mark.parametrize("command", ["check", "check -v", "explore --examples=2 --database=none"])
-def test_a_dead_service_fails_before_the_table(run: Any, command: str) -> None:
+def test_a_dead_service_fails_before_the_table(command: str) -> None:
     """The mistake stands above the table with its place and its fix, and the mended version passes."""
     flawed, mended = run([WEB, TYPO], command=command), run([WEB, service()], command=command)
 
-    assert (flawed.code, mended.code, mended.mistakes) == (1, 0, [])
-    assert "MISTAKE wrong-selector Service/web at app.yaml:3" in flawed.screen.partition(" container-crash ")[0]
-    assert "fix Make the selector match" in flawed.screen
-    assert flawed.screen.endswith("exit code 1: the manifests have a MISTAKE")
+    assert (flawed.code, mended.code, mistakes_of(mended)) == (1, 0, [])
+    assert "MISTAKE wrong-selector Service/web at app.yaml:3" in flawed.said.partition(" container-crash ")[0]
+    assert "fix Make the selector match" in flawed.said
+    assert flawed.said.endswith("exit code 1: the manifests have a MISTAKE")
 
 
-def test_other_questions_get_no_mistakes(run: Any) -> None:
+def test_other_questions_get_no_mistakes() -> None:
     """Named properties that replace recovery are all that is asked."""
     found = run([WEB, TYPO], "--property=drain-is-not-blocked --event=upgrade")
 
     assert (found.code, "mistakes" in found.data) == (0, False)
 
 
-def test_every_file_has_them(run: Any) -> None:
+def test_every_file_has_them() -> None:
     """A failing mistake is a finding in each file, and a warning is shown without being one."""
     found = run([WEB, TYPO, VERSIONED], "--junit=j.xml --sarif=s.json --html=p.html --comment=c.md")
 
-    assert found.mistakes == ["fails wrong-selector", "warns fixed-version"]
+    assert mistakes_of(found) == ["fails wrong-selector", "warns fixed-version"]
     assert [(e["name"], e["file"], e["line"]) for e in found.data["findings"]] == [("wrong-selector", "app.yaml", 3)]
     results = json.loads(Path("s.json").read_text())["runs"][0]["results"]
     assert [(e["ruleId"], e["level"]) for e in results] == [("wrong-selector", "error"), ("fixed-version", "warning")]
@@ -109,11 +87,11 @@ def test_every_file_has_them(run: Any) -> None:
         assert "has a version in" in Path(name).read_text()
 
 
-def test_github_gets_annotations(run: Any, monkeypatch: pytest.MonkeyPatch) -> None:
+def test_github_gets_annotations(monkeypatch: pytest.MonkeyPatch) -> None:
     """Both stand on their lines."""
     monkeypatch.setenv("GITHUB_ACTIONS", "true")
 
-    screen = run([WEB, TYPO, VERSIONED]).screen
+    screen = run([WEB, TYPO, VERSIONED]).said
 
     assert "::error file=app.yaml,line=3," in screen
     assert "::warning file=app.yaml,line=5," in screen
@@ -123,12 +101,12 @@ def test_github_gets_annotations(run: Any, monkeypatch: pytest.MonkeyPatch) -> N
     ("entry", "code"),
     [("web:wrong-selector", 0), ("wrong-selector", 0), ("cart:wrong-selector", 1), ("web:container-crash", 1)],
 )
-def test_accept_takes_the_code(run: Any, entry: str, code: int) -> None:
+def test_accept_takes_the_code(entry: str, code: int) -> None:
     """Neither another object nor the cell of its workload accepts a mistake."""
     assert run([WEB, TYPO, CART], f"--accept={entry}").code == code
 
 
-def test_strict_counts_a_warning(run: Any) -> None:
+def test_strict_counts_a_warning() -> None:
     """A warning fails only with --strict, and only while it is neither accepted nor old."""
     assert run([VERSIONED]).code == 0
     assert run([VERSIONED], "--strict").code == 3
@@ -137,24 +115,24 @@ def test_strict_counts_a_warning(run: Any) -> None:
     assert run([VERSIONED, WEB], "--strict", old=[WEB]).code == 3
 
 
-def test_a_declared_use_above_the_limit_warns(run: Any) -> None:
+def test_a_declared_use_above_the_limit_warns() -> None:
     """The setting counts as in a drill."""
     limited = [workload("web", {"resources": {"limits": {"memory": "1Gi"}}})]
 
-    assert run(limited, "--set=deployment/web.memory=2Gi").mistakes == ["warns use-above-limit"]
-    assert run(limited, "--set=deployment/web.memory=512Mi").mistakes == []
+    assert mistakes_of(run(limited, "--set=deployment/web.memory=2Gi")) == ["warns use-above-limit"]
+    assert mistakes_of(run(limited, "--set=deployment/web.memory=512Mi")) == []
 
 
-def test_a_misspelt_field_is_told_once(run: Any) -> None:
+def test_a_misspelt_field_is_told_once() -> None:
     """The reader's own warning gives way to the mistake."""
-    assert run([workload(replica=2)]).screen.count("spec.replica ") == 1
+    assert run([workload(replica=2)]).said.count("spec.replica ") == 1
 
 
-def test_a_missing_object_limits_only_its_workload(run: Any) -> None:
+def test_a_missing_object_limits_only_its_workload() -> None:
     """It fails nothing, and a change that adds the object is searched again."""
     found, mended = run([WITH_ACCOUNT, CART]), run([WITH_ACCOUNT, CART, ACCOUNT], old=[WITH_ACCOUNT, CART])
 
-    assert (found.code, found.mistakes) == (0, ["limits missing-object"])
+    assert (found.code, mistakes_of(found)) == (0, ["limits missing-object"])
     assert [each["shown"] for each in sorted(found.data["cells"], key=lambda e: e["workload"])] == [
         "PROVED",
         "PROVED, but",
@@ -165,35 +143,35 @@ def test_a_missing_object_limits_only_its_workload(run: Any) -> None:
     ]
 
 
-def test_parts_report_each_once(run: Any) -> None:
+def test_parts_report_each_once() -> None:
     """This also holds with more parts than searches."""
     parts = [run([WEB, TYPO, VERSIONED], f"--part={number}/3") for number in (1, 2, 3)]
 
-    assert [(each.code, len(each.mistakes)) for each in parts] == [(1, 2), (0, 0), (0, 0)]
+    assert [(each.code, len(mistakes_of(each))) for each in parts] == [(1, 2), (0, 0), (0, 0)]
 
 
-def test_a_workload_gets_only_its_own(run: Any) -> None:
+def test_a_workload_gets_only_its_own() -> None:
     """The Service of another workload fails no run."""
     web, cart = (run([WEB, TYPO, VERSIONED], f"--workload={name}") for name in ("web", "cart"))
 
-    assert (web.code, web.mistakes) == (1, ["fails wrong-selector"])
-    assert (cart.code, cart.mistakes) == (0, ["warns fixed-version"])
+    assert (web.code, mistakes_of(web)) == (1, ["fails wrong-selector"])
+    assert (cart.code, mistakes_of(cart)) == (0, ["warns fixed-version"])
 
 
-def test_only_new_ones_fail_a_change(run: Any) -> None:
+def test_only_new_ones_fail_a_change() -> None:
     """A new mistake fails although no workload has changed, and an old one does not although its lines have moved."""
     new, old = run([WEB, TYPO], old=[WEB, service()]), run([CART, WEB, TYPO], old=[WEB, TYPO])
 
     assert (new.code, old.code) == (1, 0)
-    assert "1 new finding" in new.screen
-    assert "MISTAKE" not in old.screen
+    assert "1 new finding" in new.said
+    assert "MISTAKE" not in old.said
 
 
-def test_a_refused_update_fails(run: Any) -> None:
+def test_a_refused_update_fails() -> None:
     """A selector cannot change, but the labels of the pods can."""
     refused = run([workload(selector={"app": "web", "tier": "a"}), CART], old=[WEB, CART])
 
-    assert (refused.code, refused.mistakes) == (1, ["fails refused-update"])
+    assert (refused.code, mistakes_of(refused)) == (1, ["fails refused-update"])
     assert run([workload(labels={"tier": "a"}), CART], old=[WEB, CART]).code == 0
 
 
@@ -205,46 +183,46 @@ def test_a_refused_update_fails(run: Any) -> None:
         ({"labels": HELM, "annotations": {"helm.sh/hook": "pre-upgrade"}}, []),
     ],
 )
-def test_a_changed_job(run: Any, metadata: Object, expected: list[str]) -> None:
+def test_a_changed_job(metadata: Object, expected: list[str]) -> None:
     """Helm keeps a Job, a script may delete it first, and a hook is created anew."""
     old, new = (with_metadata(job(container={"image": image}), **metadata) for image in ("a:1", "a:2"))
 
-    assert run([WEB, new], old=[WEB, old]).mistakes == expected
+    assert mistakes_of(run([WEB, new], old=[WEB, old])) == expected
 
 
-def test_a_changed_claim_is_not_to_be_deleted(run: Any) -> None:
+def test_a_changed_claim_is_not_to_be_deleted() -> None:
     """Other objects may be deleted and created again, but a claim would lose its data."""
     old, new = (claim("data", storageClassName=name) for name in ("slow", "fast"))
-    of_claim = run([WEB, new], old=[WEB, old]).screen
-    of_service = run([WEB, service(clusterIP="None")], old=[WEB, service()]).screen
+    of_claim = run([WEB, new], old=[WEB, old]).said
+    of_service = run([WEB, service(clusterIP="None")], old=[WEB, service()]).said
 
     assert ("may delete its data" in of_claim, "delete the object" in of_claim) == (True, False)
     assert ("may delete its data" in of_service, "delete the object" in of_service) == (False, True)
 
 
-def test_a_removed_object_fails_while_pods_need_it(run: Any) -> None:
+def test_a_removed_object_fails_while_pods_need_it() -> None:
     """It is reported once, and may go together with its name."""
     removed = run([WITH_ACCOUNT], old=[WITH_ACCOUNT, ACCOUNT])
 
-    assert (removed.code, removed.mistakes) == (1, ["fails lost-name"])
+    assert (removed.code, mistakes_of(removed)) == (1, ["fails lost-name"])
     assert run([workload(pod={"serviceAccountName": "default"})], old=[WITH_ACCOUNT, ACCOUNT]).code == 0
 
 
 @pytest.mark.parametrize(("marks", "code"), [(said(acept="any<=1s"), 3), (None, 0)])
-def test_strict_counts_warnings_after_the_last_workload(run: Any, marks: Object | None, code: int) -> None:
+def test_strict_counts_warnings_after_the_last_workload(marks: Object | None, code: int) -> None:
     """A change that leaves nothing to search passes with --strict only if it brings no warning."""
     assert run([thing("ConfigMap", "settings", marks=marks)], "--strict", old=[WEB]).code == code
 
 
-def test_a_workload_gets_the_mistakes_of_its_removed_services(run: Any) -> None:
+def test_a_workload_gets_the_mistakes_of_its_removed_services() -> None:
     """Only the old version shows whose Service or webhook that was."""
     hook = webhook("cart", objectSelector={"matchLabels": {"app": "web"}})
 
     for staying, removed in (([WEB, ingress()], service()), ([WEB, CART, hook], service("cart"))):
-        assert run(staying, "--workload=web", old=[*staying, removed]).mistakes == ["fails lost-name"]
+        assert mistakes_of(run(staying, "--workload=web", old=[*staying, removed])) == ["fails lost-name"]
 
 
-def test_a_known_dead_port_hides_no_other(run: Any) -> None:
+def test_a_known_dead_port_hides_no_other() -> None:
     """Both belong to one route and one Service."""
 
     def routes(*ports: int) -> list[Object]:
@@ -255,23 +233,23 @@ def test_a_known_dead_port_hides_no_other(run: Any) -> None:
     assert [run(routes(81, port), old=routes(81, 80)).code for port in (82, 80)] == [1, 0]
 
 
-def test_a_new_route_may_lead_to_another_release(run: Any) -> None:
+def test_a_new_route_may_lead_to_another_release() -> None:
     """So its missing Service only warns."""
     found = run([WEB, service(), ingress("api")], old=[WEB, service()])
 
-    assert (found.code, found.mistakes) == (0, ["warns lost-name"])
+    assert (found.code, mistakes_of(found)) == (0, ["warns lost-name"])
 
 
-def test_a_namespace_that_is_spelt_out_deletes_nothing(run: Any) -> None:
+def test_a_namespace_that_is_spelt_out_deletes_nothing() -> None:
     """The old version is taken to be in that namespace."""
     objects = [WITH_ACCOUNT, ACCOUNT]
 
-    assert run([with_metadata(each, namespace="shop") for each in objects], old=objects).mistakes == []
+    assert mistakes_of(run([with_metadata(each, namespace="shop") for each in objects], old=objects)) == []
 
 
 @pytest.mark.skipif(not shutil.which("helm"), reason="needs helm")
 @pytest.mark.parametrize(("condition", "expected"), [("true", ["fails refused-update"]), (".Release.IsInstall", [])])
-def test_a_chart_is_compared_as_an_upgrade(run: Any, condition: str, expected: list[str]) -> None:
+def test_a_chart_is_compared_as_an_upgrade(condition: str, expected: list[str]) -> None:
     """A Job that only an installation has is never updated."""
     for version in ("1", "2"):
         templates = Path(version, "shop", "templates")
@@ -281,20 +259,20 @@ def test_a_chart_is_compared_as_an_upgrade(run: Any, condition: str, expected: l
         (templates / "job.yaml").write_text(f"{{{{ if {condition} }}}}\n{own}\n{{{{ end }}}}\n")
         (templates / "web.yaml").write_text(json.dumps(WEB, indent=1))
 
-    assert run([], "-f 2/shop --from 1/shop").mistakes == expected
+    assert mistakes_of(run([], "-f 2/shop --from 1/shop")) == expected
 
 
-def test_a_baseline_knows_them(run: Any) -> None:
+def test_a_baseline_knows_them() -> None:
     """An old mistake fails nothing, a new one does, and a mended one is named."""
     run([WEB, TYPO])
     Path("out.json").rename("base.json")
 
     assert run([WEB, TYPO], "--baseline=base.json").code == 0
     assert run([WEB, TYPO, CART, service("cart", {"app": "crat"})], "--baseline=base.json").code == 1
-    assert "gone A Service selects no pod" in run([WEB, service()], "--baseline=base.json").screen
+    assert "gone A Service selects no pod" in run([WEB, service()], "--baseline=base.json").said
 
 
-def test_against_an_older_baseline_they_only_warn(run: Any) -> None:
+def test_against_an_older_baseline_they_only_warn() -> None:
     """The report says to write it again, and the file of that very run then knows the mistake."""
     data = run([WEB, service()]).data
     del data["mistakes"]
@@ -305,19 +283,19 @@ def test_against_an_older_baseline_they_only_warn(run: Any) -> None:
     again = run([WEB, TYPO], "--baseline=base.json --strict")
 
     assert (found.code, again.code) == (0, 0)
-    assert "WARNING wrong-selector" in found.screen
-    assert ("Write the baseline again" in found.screen, "Write the baseline again" in again.screen) == (True, False)
+    assert "WARNING wrong-selector" in found.said
+    assert ("Write the baseline again" in found.said, "Write the baseline again" in again.said) == (True, False)
 
 
 def _with_aliases(*aliases: Object) -> list[Object]:
     return [workload(pod={"hostAliases": [*aliases]})]
 
 
-def test_an_invalid_field_fails_only_if_it_is_new(run: Any) -> None:
+def test_an_invalid_field_fails_only_if_it_is_new() -> None:
     """The workload keeps its verdict, and the mistake can be accepted, or move in its list."""
     flawed, found = _with_aliases({}), run(_with_aliases({}))
 
-    assert (found.code, found.mistakes) == (1, ["fails invalid-field"])
+    assert (found.code, mistakes_of(found)) == (1, ["fails invalid-field"])
     assert "PROVED" in {str(each["verdict"]).upper() for each in found.data["cells"]}
     assert run(flawed, old=[WEB]).code == 1
     assert run(flawed, "--accept=web:invalid-field").code == 0

@@ -2,16 +2,14 @@
 
 from __future__ import annotations
 
-import json
-
 import attrs
 import pytest
+from support.harness.commands import run_on
 from support.kubernetes import full_nodes
 from support.kubernetes.builder import (
     HOSTNAME,
     apart,
     app,
-    as_text,
     autoscaler,
     budget,
     job,
@@ -22,12 +20,13 @@ from support.kubernetes.builder import (
 )
 
 from clusterproof import always
-from clusterproof.checker.cli import main
 from clusterproof.checker.recovery.additions import Additions
 from clusterproof.checker.recovery.guarantees import _ServerSearch
 from clusterproof.checker.testing.building import source_of
 from clusterproof.models.kubernetes.state import Cluster
 from clusterproof.testing import system_from
+
+pytestmark = pytest.mark.usefixtures("in_empty_folder")
 
 CONVERGE, DRAINS, SURVIVE = "replicas-converge", "drain-is-not-blocked", "running-workloads-survive-control-plane-loss"
 GUARD = webhook("gate", objectSelector={"matchLabels": {"app": "web"}})
@@ -48,18 +47,9 @@ def models_of(plan):
     ]
 
 
-@pytest.fixture
-def drained(tmp_path):
-    """Return a function that gives the cell of Deployment/web in a drain, with one named property."""
-
-    def checked(name, *objects):
-        file, out = tmp_path / "app.yaml", tmp_path / "out.json"
-        file.write_text(as_text(*objects))
-        words = f"--event upgrade --property {name} --cores 1 --try-fixes off".split()
-        main(["check", "-f", str(file), "--json", str(out), *words])
-        return next(each for each in json.loads(out.read_text())["cells"] if each["workload"] == "Deployment/web")
-
-    return checked
+def drained(name, *objects):
+    """Return the cell of web in a drain, with one named property."""
+    return run_on(f"check --event upgrade --property {name}", *objects).cell()
 
 
 @pytest.mark.parametrize(
@@ -96,13 +86,13 @@ def test_an_own_property_with_a_default_name_is_an_addition():
 
 
 @pytest.mark.slow
-def test_a_named_drain_is_blocked_at_the_smallest_size(drained):
+def test_a_named_drain_is_blocked_at_the_smallest_size():
     """The budget keeps the only pod at the autoscaler's minimum."""
     assert drained(DRAINS, *AUTOSCALED, budget(minAvailable=1))["verdict"] == "REFUTED"
 
 
 @pytest.mark.slow
-def test_a_guarantee_asks_the_whole_question(drained, monkeypatch):
+def test_a_guarantee_asks_the_whole_question(monkeypatch):
     """The drain of the server ends, but its pod needs the uncordon, which the client's budget then prevents."""
     asked, run = [], _ServerSearch.run
     monkeypatch.setattr(_ServerSearch, "run", lambda self, *rest: asked.append(self.plan.request) or run(self, *rest))
@@ -113,7 +103,7 @@ def test_a_guarantee_asks_the_whole_question(drained, monkeypatch):
 
 @pytest.mark.slow
 @pytest.mark.parametrize("name", [CONVERGE, DRAINS, "recovery"])
-def test_the_drains_of_other_groups_are_still_searched(drained, name):
+def test_the_drains_of_other_groups_are_still_searched(name):
     """A pod that needs the uncordon has a limit while another workload blocks the drain."""
     cell = drained(name, workload(pod=PINNED), workload("b"), budget("b", minAvailable=1))
     assert "drain-of-others" in [each["code"] for each in cell["limits"]]

@@ -2,10 +2,10 @@
 
 from __future__ import annotations
 
-import json
 from pathlib import Path
 
 import pytest
+from support.harness.commands import run_on
 from support.kubernetes.builder import apart, app, as_text, node, webhook, workload
 
 from clusterproof.checker.cli import main
@@ -15,7 +15,7 @@ from clusterproof.checker.results.cell import UNDECIDED_EXCUSE
 from clusterproof.properties.excuses import Excuse
 from clusterproof.system import Bounds
 
-pytestmark = pytest.mark.slow
+pytestmark = [pytest.mark.slow, pytest.mark.usefixtures("in_empty_folder")]
 
 ZONE = "topology.kubernetes.io/zone"
 EXPLORE = "explore --seed 1 --database none --examples 1"
@@ -23,16 +23,11 @@ ROLLOUT = "check --event rollout --fault crash-node=1 --workers 2"
 NO_SURGE = {"rollingUpdate": {"maxSurge": 0, "maxUnavailable": 1}}
 
 
-@pytest.fixture(autouse=True)
-def _in_an_empty_folder(tmp_path, monkeypatch):
-    monkeypatch.chdir(tmp_path)
-
-
 def cell(words: str, *objects, code: int = 0) -> dict:
-    """Run a command, and return the first cell of the workload web."""
-    Path("app.yaml").write_text(as_text(*objects))
-    assert main(f"{words} -f app.yaml --cores 1 --try-fixes off --json out.json".split()) == code
-    return next(each for each in json.loads(Path("out.json").read_text())["cells"] if each["workload"].endswith("/web"))
+    """Return the first cell of web, from a command that must have this exit code."""
+    ran = run_on(words, *objects)
+    assert ran.code == code
+    return ran.cell()
 
 
 def test_a_rollout_that_needs_the_lost_worker():
@@ -84,13 +79,18 @@ def test_a_daemon_set_counts_only_on_the_other_workers(command, kind, monkeypatc
 
 
 @pytest.mark.parametrize(("command", "word"), [("check", "simulated, may wait"), (EXPLORE, "may wait")])
-def test_a_lost_zone(command, word, capsys):
+def test_a_lost_zone(
+    command,
+    word,
+):
     """Only a workload that is tied to its zone waits, and its cell still says that it is no proof."""
     Path("nodes.yaml").write_text(as_text(*(node(each, {ZONE: each}) for each in "ab")))
     words = f"{command} --event zone-lost --nodes nodes.yaml"
 
-    assert cell(words, workload(pod={"nodeSelector": {ZONE: "a"}}))["excuse"]
-    assert f"Deployment/web  {word}\n" in capsys.readouterr().out
+    ran = run_on(words, workload(pod={"nodeSelector": {ZONE: "a"}}))
+
+    assert (ran.code, bool(ran.cell()["excuse"])) == (0, True)
+    assert f"Deployment/web  {word}\n" in ran.out
     assert not cell(words, workload())["excuse"]
 
 

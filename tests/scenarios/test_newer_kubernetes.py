@@ -5,6 +5,7 @@ from __future__ import annotations
 from pathlib import Path
 
 import pytest
+from support.harness.commands import Ran
 from support.kubernetes import dumps
 from support.kubernetes.builder import (
     QUEUE,
@@ -20,36 +21,31 @@ from support.kubernetes.builder import (
     webhook,
     workload,
 )
-from support.kubernetes.full_nodes import Checked, checked, nodes
+from support.kubernetes.full_nodes import checked, nodes
 
 from clusterproof.checker.cli import main
 from clusterproof.models.kubernetes.api.versions import NEWEST
 from clusterproof.models.kubernetes.manifests.errors import ManifestError
 
-pytestmark = pytest.mark.slow
+pytestmark = [pytest.mark.slow, pytest.mark.usefixtures("in_empty_folder")]
 
 NEXT = f"1.{NEWEST + 1}"
 UPGRADE = "--event=upgrade"
 TO_ZERO = autoscaler(0, 2, metrics=[QUEUE])
 
 
-@pytest.fixture(autouse=True)
-def _in_empty_folder(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> None:
-    monkeypatch.chdir(tmp_path)
-
-
 def workers(version: str = "1.37") -> list[Object]:
     return [dumps.changed(each, "status", nodeInfo={"kubeletVersion": f"v{version}.0"}) for each in nodes(2)]
 
 
-def limits_of(found: Checked, name: str = "web") -> list[str]:
+def limits_of(found: Ran, name: str = "web") -> list[str]:
     [cell] = [each for each in found.data["cells"] if each["workload"] == f"Deployment/{name}"]
     return [each["text"] for each in cell["limits"]]
 
 
 def test_newer_nodes_refute_a_flaw_and_its_trace_replays() -> None:
     """They are checked by the rules of the nearest release."""
-    assert checked([workload(), budget(minAvailable=1)], workers(NEXT), UPGRADE, "--out=found").exit_code == 1
+    assert checked([workload(), budget(minAvailable=1)], workers(NEXT), UPGRADE, "--out=found").code == 1
 
     trace = str(min(Path("found").glob("*.json")))
     assert [main(["replay", trace]), main(["pin", trace, "pinned"])] == [0, 0]
@@ -61,12 +57,12 @@ def test_newer_nodes_limit_a_proof() -> None:
 
     found = checked(mended, workers(NEXT), UPGRADE)
 
-    assert found.exit_code == 0
+    assert found.code == 0
     assert [each["code"] for each in found.data["cells"][0]["limits"]] == ["unmodelled-version"]
     assert (
         f"run Kubernetes {NEXT}, which is not modelled. The check uses the nearest version, 1.{NEWEST}" in found.screen
     )
-    assert checked(mended, workers(NEXT), UPGRADE, "--strict").exit_code == 3
+    assert checked(mended, workers(NEXT), UPGRADE, "--strict").code == 3
     assert not limits_of(checked(mended, workers(NEXT), UPGRADE, f"--set=kubernetes_version=1.{NEWEST}"))
 
 
@@ -104,9 +100,9 @@ def test_a_workload_without_a_minimum_is_checked_with_one_pod(replicas: int) -> 
     """Without any pod, a budget that blocks each drain would be proved."""
     scaled = [workload(replicas=replicas), TO_ZERO]
 
-    assert checked([*scaled, budget(minAvailable=1)], workers(), UPGRADE).exit_code == 1
+    assert checked([*scaled, budget(minAvailable=1)], workers(), UPGRADE).code == 1
     strict = ("--strict", "--accept=reset-replicas")
-    assert checked([*scaled, budget(maxUnavailable=1)], workers(), UPGRADE, *strict).exit_code == 0
+    assert checked([*scaled, budget(maxUnavailable=1)], workers(), UPGRADE, *strict).code == 0
 
 
 def test_a_drill_gives_it_one_pod_too() -> None:

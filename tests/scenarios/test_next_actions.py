@@ -5,23 +5,21 @@ from __future__ import annotations
 import json
 import re
 import shutil
-from collections.abc import Callable
 from pathlib import Path
 from typing import Any
 
 import pytest
 import yaml
+from support.harness.commands import run_on
 from support.kubernetes.builder import app, as_text, default_class, disk, mounts, node, workload
 
-from clusterproof.checker.cli import main
 from clusterproof.checker.inputs.clusters.diffs import FIRST_STEP, SECOND_STEP
 from clusterproof.checker.inputs.clusters.events.catalogue import EVENTS
 from clusterproof.checker.overlaps import pairs
 from clusterproof.checker.reports import wait_advice
 
-pytestmark = pytest.mark.slow
+pytestmark = [pytest.mark.slow, pytest.mark.usefixtures("in_empty_folder")]
 
-Run = Callable[..., tuple[int, str]]
 
 FILES = "--comment=a.md --html=a.html"
 WITH_DISK = app(pod=mounts("data")), disk(), default_class()
@@ -31,56 +29,41 @@ ZONE = "topology.kubernetes.io/zone"
 NO_SURGE = "rollingUpdate: {maxSurge: 0, maxUnavailable: 1}"
 
 
-@pytest.fixture
-def run(tmp_path: Path, monkeypatch: pytest.MonkeyPatch, capsys: pytest.CaptureFixture[str]) -> Run:
-    """Return a function that runs a command, on some objects if there are any. It gives the screen as one line."""
-    monkeypatch.chdir(tmp_path)
-
-    def command(words: str, *objects: Any) -> tuple[int, str]:
-        Path("k8s.yaml").write_text(as_text(*objects))
-        code = main([*words.split(), "--cores=1", *["-f", "k8s.yaml"] * bool(objects)])
-        return code, " ".join(capsys.readouterr().out.split())
-
-    return command
-
-
 def event_names(text: str) -> list[str]:
     """Return the names that a report gives for --event."""
     return re.findall(r"\(--event ([a-z-]+)\)", text)
 
 
-def test_a_drill_has_the_names_of_the_events_that_it_shows(run: Run) -> None:
+def test_a_drill_has_the_names_of_the_events_that_it_shows() -> None:
     """The screen and the comment name the events of their findings, and the page names the others, too."""
-    _, said = run(f"drill --event=upgrade --event=worker-lost --event=rollout {FILES}", app(kind="StatefulSet"))
+    said = run_on(f"drill --event=upgrade --event=worker-lost --event=rollout {FILES}", app(kind="StatefulSet")).screen
 
     assert event_names(said) == event_names(Path("a.md").read_text()) != []
     assert "node unreachable (--event worker-lost)" in said
     assert {*event_names(Path("a.html").read_text())} == {"upgrade", "worker-lost", "rollout"}
 
 
-def test_a_drill_takes_each_name_that_it_shows(run: Run) -> None:
+def test_a_drill_takes_each_name_that_it_shows() -> None:
     """All events can be named, and -v then shows exactly those names."""
     names = [each.name for each in EVENTS]
 
-    code, said = run(f"drill -v --event={' --event='.join(names)}", app())
+    ran = run_on(f"drill -v --event={' --event='.join(names)}", app())
 
-    assert (code, event_names(said)) == (1, names)
+    assert (ran.code, event_names(ran.screen)) == (1, names)
 
 
-def test_overlaps_have_the_names_of_their_events(run: Run) -> None:
+def test_overlaps_have_the_names_of_their_events() -> None:
     """The screen and the page have the names of the drill's events."""
-    _, said = run("explore --overlaps --examples=1 --html=a.html", app())
+    said = run_on("explore --overlaps --examples=1 --html=a.html", app()).screen
 
     assert event_names(said) == event_names(Path("a.html").read_text()) == [*pairs.EVENTS]
     assert {*pairs.EVENTS} <= {each.name for each in EVENTS}
 
 
-@pytest.mark.parametrize(
-    ("command", "files"), [("check --try-fixes=off", ["a.html"]), ("drill --write-fixes=out", ["a.md", "a.html"])]
-)
-def test_recreate_is_shown_as_two_diffs(run: Run, command: str, files: list[str]) -> None:
+@pytest.mark.parametrize(("command", "files"), [("check", ["a.html"]), ("drill --write-fixes=out", ["a.md", "a.html"])])
+def test_recreate_is_shown_as_two_diffs(command: str, files: list[str]) -> None:
     """The second diff removes what the first one adds, and no file is written that skips the first step."""
-    _, said = run(f"{command} --event=rollout {FILES}", *WITH_DISK)
+    said = run_on(f"{command} --try-fixes=auto --event=rollout {FILES}", *WITH_DISK).screen
 
     first, second = said.partition(FIRST_STEP)[2].split(SECOND_STEP)
     assert (f"+ strategy: {{{NO_SURGE}}}" in first, "type:" in first) == (True, False)
@@ -89,17 +72,17 @@ def test_recreate_is_shown_as_two_diffs(run: Run, command: str, files: list[str]
     assert not Path("out").exists()
 
 
-def test_a_written_rolling_update_needs_one_diff(run: Run) -> None:
+def test_a_written_rolling_update_needs_one_diff() -> None:
     """Every tool removes a rolling update that the manifest has written."""
     web = app(pod=mounts("data"), strategy={"rollingUpdate": {"maxSurge": 1}})
 
-    _, said = run("check --try-fixes=off --event=rollout", web, *WITH_DISK[1:])
+    said = run_on("check --event=rollout", web, *WITH_DISK[1:]).screen
 
     assert ("+ type: Recreate" in said, FIRST_STEP in said) == (True, False)
 
 
 @pytest.mark.skipif(not shutil.which("helm"), reason="needs helm")
-def test_the_two_steps_as_values_of_a_chart(run: Run) -> None:
+def test_the_two_steps_as_values_of_a_chart() -> None:
     """If the chart copies a value into the strategy, both steps edit that value."""
     web = yaml.safe_dump(workload(pod=mounts("data"), strategy="VALUE"))
     Path("chart/templates").mkdir(parents=True)
@@ -108,7 +91,7 @@ def test_the_two_steps_as_values_of_a_chart(run: Run) -> None:
     Path("chart/templates/web.yaml").write_text(web.replace(" VALUE", "\n    {{- toYaml .Values.update | nindent 4 }}"))
     Path("chart/templates/disk.yaml").write_text(as_text(*WITH_DISK[1:]))
 
-    _, said = run("check --try-fixes=off --event=rollout -f chart")
+    said = run_on("check --event=rollout -f chart").screen
 
     first, second = said.partition(FIRST_STEP)[2].split(SECOND_STEP)
     assert f"+ update: {{{NO_SURGE}}}" in first
@@ -125,14 +108,14 @@ def test_the_two_steps_as_values_of_a_chart(run: Run) -> None:
         ("zone-lost", [workload(pod={"nodeSelector": {ZONE: "a"}})], wait_advice.ALLOW_ZONE),
     ],
 )
-def test_a_wait_has_advice_and_a_command_that_fails(run: Run, event: str, objects: list[Any], advice: str) -> None:
+def test_a_wait_has_advice_and_a_command_that_fails(event: str, objects: list[Any], advice: str) -> None:
     """The check passes with the advice for the cause, and the drill that it names fails."""
     Path("nodes.yaml").write_text(as_text(*(node(f"worker-{n}", labels={ZONE: z}) for n, z in enumerate("ab", 1))))
     options = f"--event {event} --nodes=nodes.yaml"
 
-    code, said = run(f"check {options} --json=a.json", *objects)
+    ran = run_on(f"check {options} --json=a.json", *objects)
 
     [cell] = json.loads(Path("a.json").read_text())["cells"]
-    assert (code, bool(cell["excuse"]), advice in said) == (0, True, True)
-    assert f"clusterproof drill --event {event}" in said
-    assert run(f"drill {options}", *objects)[0] == 1
+    assert (ran.code, bool(cell["excuse"]), advice in ran.screen) == (0, True, True)
+    assert f"clusterproof drill --event {event}" in ran.screen
+    assert run_on(f"drill {options}", *objects).code == 1

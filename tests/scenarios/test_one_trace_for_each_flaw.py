@@ -7,12 +7,12 @@ import re
 from pathlib import Path
 
 import pytest
+from support.harness.commands import run_on
 from support.kubernetes.builder import apart, as_text, budget, workload
 
-from clusterproof.checker.cli import main
 from clusterproof.testing import PropertyFailed, check, system_from
 
-pytestmark = pytest.mark.slow
+pytestmark = [pytest.mark.slow, pytest.mark.usefixtures("in_empty_folder")]
 
 DRAIN = "drain-is-not-blocked"
 
@@ -21,21 +21,11 @@ def blocked(name):
     return [workload(name, replicas=2), budget(name, minAvailable=2)]
 
 
-@pytest.fixture(autouse=True)
-def _in_empty_folder(tmp_path, monkeypatch):
-    monkeypatch.chdir(tmp_path)
-
-
-@pytest.fixture
-def run(capsys):
-    """Return a function that checks some objects, and gives the printed text."""
-
-    def running(words: str, *objects):
-        Path("app.yaml").write_text(as_text(*objects))
-        assert main(["check", "-f", "app.yaml", "--cores=1", "--try-fixes=off", *words.split()]) == 1
-        return capsys.readouterr().out
-
-    return running
+def failing_check(words: str, *objects) -> str:
+    """Return what a check prints that must fail."""
+    ran = run_on(f"check {words}", *objects)
+    assert ran.code == 1
+    return ran.out
 
 
 def saved(folder="found"):
@@ -45,9 +35,9 @@ def saved(folder="found"):
     return [json.loads(each.read_text())["#meta"] for each in traces]
 
 
-def test_equal_workers_share_one_trace(run):
+def test_equal_workers_share_one_trace():
     """Both workers keep their verdicts, but the files, -v and the page have the steps once."""
-    printed = run("--event upgrade -v --out found --json out.json --html out.html", *blocked("api"))
+    printed = failing_check("--event upgrade -v --out found --json out.json --html out.html", *blocked("api"))
 
     results = json.loads(Path("out.json").read_text())["properties"]
     refuted = [each["object"] for each in results if (each["name"], each["verdict"]) == (DRAIN, "REFUTED")]
@@ -59,17 +49,17 @@ def test_equal_workers_share_one_trace(run):
         assert set(re.findall(r"found/[\w-]+\.json", text)) == {f"found/{DRAIN}-Node-worker-1.json"}
 
 
-def test_two_budgets_keep_their_traces(run):
+def test_two_budgets_keep_their_traces():
     """The screen shows them as one finding, because they need the same kind of fix."""
-    run("--event upgrade --out found", *blocked("api"), *blocked("web"))
+    failing_check("--event upgrade --out found", *blocked("api"), *blocked("web"))
 
     causes = [re.findall(r"PodDisruptionBudget/\w+", each["why"]["happened"][0]) for each in saved()]
     assert sorted(causes) == [["PodDisruptionBudget/api"], ["PodDisruptionBudget/web"]]
 
 
-def test_two_events_keep_their_traces(run):
+def test_two_events_keep_their_traces():
     """One workload breaks one property in two ways."""
-    run("--workers 2 --event rollout --event worker-lost --out found", workload(replicas=2, pod=apart()))
+    failing_check("--workers 2 --event rollout --event worker-lost --out found", workload(replicas=2, pod=apart()))
 
     assert sorted(each["events"] for each in saved()) == [["rollout"], ["worker-lost"]]
 

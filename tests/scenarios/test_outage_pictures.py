@@ -8,6 +8,7 @@ from xml.etree import ElementTree as ET
 
 import attrs
 import pytest
+from support.harness.commands import run_command
 from support.kubernetes.builder import apart, app, as_text, budget, probe, quota
 
 from clusterproof.checker.cli import main
@@ -53,7 +54,7 @@ def counterexample(folder: Path, manifests: str, fault: str, *actions: object, o
     (folder / "app.yaml").write_text(manifests, encoding="utf-8")
     (folder / "check.yaml").write_text(json.dumps(check), encoding="utf-8")
     options = ["--stop-at-first", "--try-fixes=off", "--cores=1", f"--out={folder / 'out'}"]
-    assert main(["check", str(folder / "check.yaml"), *options]) == 1
+    assert run_command("check", str(folder / "check.yaml"), *options).code == 1
     return read_trace(max(folder.glob("out/*.json")))
 
 

@@ -2,7 +2,6 @@
 
 from __future__ import annotations
 
-import json
 import time
 from pathlib import Path
 from typing import Any
@@ -10,6 +9,7 @@ from typing import Any
 import attrs
 import pytest
 from support.harness.checkout import Checkout
+from support.harness.commands import Ran, run_on
 from support.kubernetes.builder import apart, app, as_text, budget, node, pause, requests, said, service, workload
 
 from clusterproof.checker.cli import main
@@ -25,6 +25,8 @@ from clusterproof.checker.overlaps.run import planned_overlaps
 from clusterproof.checker.results.verdict import Verdict
 from clusterproof.checker.testing import PropertyFailed, explore_overlaps, system_from
 
+pytestmark = pytest.mark.usefixtures("in_empty_folder")
+
 GIVES_UP_A_POD = {"rollingUpdate": {"maxSurge": 0, "maxUnavailable": 1}}
 FLAWED = as_text(app(replicas=2, pod=apart(), strategy=GIVES_UP_A_POD), budget(minAvailable=1))
 SOUND = as_text(app(replicas=2, pod=apart()), budget(minAvailable=1))
@@ -36,42 +38,36 @@ QUORUM = as_text(
 NO_FAULTS = [f"--fault={name}=0" for name in ("crash-node", "crash-container", "stop-control-plane")]
 
 
-@pytest.fixture(autouse=True)
-def _in_an_empty_folder(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> None:
-    monkeypatch.chdir(tmp_path)
+def explored(manifests: str, *more: str) -> Ran:
+    """Search for overlaps without proofs, and with a single random run."""
+    return run_on(["explore", "--overlaps", "--examples=1", "--database=none", "--bound=seconds=600", *more], manifests)
 
 
-def explored(manifests: str, *more: str) -> tuple[int, dict[str, Any]]:
-    """Return the exit code and the JSON of a search without proofs, and with a single random run."""
-    Path("app.yaml").write_text(manifests, encoding="utf-8")
-    short = ["--examples=1", "--try-fixes=off", "--cores=1", "--database=none", "--bound=seconds=600"]
-    code = main(["explore", "--overlaps", "-f", "app.yaml", "--json", "result.json", *short, *more])
-    return code, json.loads(Path("result.json").read_text(encoding="utf-8"))["overlaps"]
-
-
-def test_a_single_pod_is_only_named(capsys: pytest.CaptureFixture[str]) -> None:
+def test_a_single_pod_is_only_named() -> None:
     """What one event stops is no finding, and the report does not call it safe."""
-    assert explored(app(replicas=1))[0] == 0
-    text = capsys.readouterr().out
+    ran = explored(app(replicas=1))
+
+    assert ran.code == 0
+    text = ran.out
     assert "There is no overlap to try" in text
     assert "one pod   Service/web" in text
 
 
 def test_pairs_that_were_not_tried_give_no_answer() -> None:
     """Without time, all seven pairs are named, and the exit code is 3."""
-    code, found = explored(SOUND, "--bound=seconds=0.000001")
-    assert (code, len(found["not_tried"])) == (3, 7)
+    ran = explored(SOUND, "--bound=seconds=0.000001")
+    assert (ran.code, len(ran.data["overlaps"]["not_tried"])) == (3, 7)
 
 
 def test_an_unhealthy_workload_has_no_answer() -> None:
     """Pods that do not all fit cannot pass."""
-    assert explored(SOUND, "--workers=1")[0] == 3
+    assert explored(SOUND, "--workers=1").code == 3
 
 
 def test_a_service_with_a_wrong_selector_has_no_answer() -> None:
     """It belongs to no application, and is named all the same."""
-    code, found = explored(as_text(workload(), service(selector={"app": "wbe"})), "--html=page.html")
-    assert (code, len(found["not_tried"])) == (3, 7)
+    ran = explored(as_text(workload(), service(selector={"app": "wbe"})), "--html=page.html")
+    assert (ran.code, len(ran.data["overlaps"]["not_tried"])) == (3, 7)
 
 
 @pytest.mark.slow
@@ -81,26 +77,29 @@ def test_pods_on_the_control_plane_meet_no_drain() -> None:
     size = {"cpu": 4, "memory": "8Gi", "pods": 110}
     nodes = [node("worker", size=size), *(node(name, role, size) for name in ("one", "two", "three"))]
     Path("nodes.yaml").write_text(as_text(*nodes), encoding="utf-8")
-    code, found = explored(app(replicas=2, pod=apart() | {"nodeSelector": role}), "--nodes=nodes.yaml")
-    assert (code, len(found["not_tried"])) == (3, 5)
+    ran = explored(app(replicas=2, pod=apart() | {"nodeSelector": role}), "--nodes=nodes.yaml")
+    assert (ran.code, len(ran.data["overlaps"]["not_tried"])) == (3, 5)
 
 
 @pytest.mark.slow
 def test_a_sound_deployment_only_lacks_pods() -> None:
     """A fault during a drain stops any two pods, so it is named and fails nothing."""
-    code, found = explored(SOUND)
-    assert (code, found["findings"]) == (0, [])
-    assert [each["events"] for each in found["few_pods"]] == [["drain", "node failure"], ["drain", "crash"]]
+    ran = explored(SOUND)
+    assert (ran.code, ran.data["overlaps"]["findings"]) == (0, [])
+    assert [each["events"] for each in ran.data["overlaps"]["few_pods"]] == [
+        ["drain", "node failure"],
+        ["drain", "crash"],
+    ]
 
 
 @pytest.mark.slow
 @pytest.mark.parametrize("workers", [2, 4])
 def test_the_fix_of_a_rollout_says_what_it_costs(workers: int) -> None:
     """Both faults make one finding, whose fix needs a third node whether or not the cluster has one."""
-    code, found = explored(FLAWED, f"--workers={workers}")
-    (finding,) = found["findings"]
+    ran = explored(FLAWED, f"--workers={workers}")
+    (finding,) = ran.data["overlaps"]["findings"]
     windows = {tuple(each["events"]): each["seconds"] for each in finding["windows"]}
-    assert code == 1
+    assert ran.code == 1
     assert windows == {("rollout", "node failure"): 20, ("node failure", "rollout"): 50, ("rollout", "crash"): 20}
     assert "maxUnavailable: 1" in finding["cause"]
     assert "needs a third node" in finding["fix"]
@@ -108,20 +107,20 @@ def test_the_fix_of_a_rollout_says_what_it_costs(workers: int) -> None:
 
 
 @pytest.mark.slow
-def test_a_quorum_is_never_told_to_start_in_order(capsys: pytest.CaptureFixture[str]) -> None:
+def test_a_quorum_is_never_told_to_start_in_order() -> None:
     """A rollout takes a second member for 15 seconds after a drain, unless Kubernetes has the feature gate."""
-    code, found = explored(QUORUM, *NO_FAULTS)
-    (window,) = found["findings"][0]["windows"]
-    assert (code, window["events"], window["seconds"]) == (1, ["drain", "rollout"], 15)
-    assert "OrderedReady" not in capsys.readouterr().out
-    assert explored(QUORUM, *NO_FAULTS, "--set=kubernetes_version=1.37")[0] == 0
+    ran = explored(QUORUM, *NO_FAULTS)
+    (window,) = ran.data["overlaps"]["findings"][0]["windows"]
+    assert (ran.code, window["events"], window["seconds"]) == (1, ["drain", "rollout"], 15)
+    assert "OrderedReady" not in ran.out
+    assert explored(QUORUM, *NO_FAULTS, "--set=kubernetes_version=1.37").code == 0
 
 
 @pytest.mark.slow
 def test_the_trace_of_a_finding_replays_until_it_is_fixed() -> None:
     """The saved run repeats, also among neighbours on full nodes, and a PodDisruptionBudget makes it impossible."""
     crowded = as_text(app("web", requests(cpu=1), kind="StatefulSet", replicas=2), app("other", requests(cpu=2)))
-    assert explored(crowded, *NO_FAULTS, "--set=node_cpu=2", "--out=out", "--html=page.html")[0] == 1
+    assert explored(crowded, *NO_FAULTS, "--set=node_cpu=2", "--out=out", "--html=page.html").code == 1
     assert "there is no PDB" in Path("out/overlap-Service-web.svg").read_text(encoding="utf-8")
     assert "there is no PDB" in Path("page.html").read_text(encoding="utf-8")
     assert main(["replay", "out/overlap-Service-web.json"]) == 0
@@ -132,26 +131,28 @@ def test_the_trace_of_a_finding_replays_until_it_is_fixed() -> None:
 @pytest.mark.slow
 def test_a_finding_can_be_accepted_or_known() -> None:
     """An outage fails nothing up to its accepted length, or if the baseline has it."""
-    assert explored(UNPROTECTED, *NO_FAULTS, "--accept=web:overlap<=5s")[0] == 1
-    Path("result.json").rename("old.json")
-    assert explored(UNPROTECTED, *NO_FAULTS, "--accept=web:overlap<=10s")[0] == 0
-    assert explored(UNPROTECTED, *NO_FAULTS, "--baseline=old.json")[0] == 0
+    assert explored(UNPROTECTED, *NO_FAULTS, "--accept=web:overlap<=5s").code == 1
+    Path("out.json").rename("old.json")
+    assert explored(UNPROTECTED, *NO_FAULTS, "--accept=web:overlap<=10s").code == 0
+    assert explored(UNPROTECTED, *NO_FAULTS, "--baseline=old.json").code == 0
 
 
 @pytest.mark.slow
 def test_a_race_gets_a_line_and_fails_nothing() -> None:
     """An eviction can slip past the budget in the instant in which a rollout deletes the other pod."""
-    code, found = explored(FLAWED, *NO_FAULTS, "--examples=60", "--workers=3", "--out=out")
-    assert (code, found["races"]) == (0, [{"object": "Service/web", "events": ["rollout", "drain"]}])
+    ran = explored(FLAWED, *NO_FAULTS, "--examples=60", "--workers=3", "--out=out")
+    assert (ran.code, ran.data["overlaps"]["races"]) == (0, [{"object": "Service/web", "events": ["rollout", "drain"]}])
     assert main(["replay", "out/race-Service-web.json"]) == 0
 
 
 @pytest.mark.slow
-def test_a_named_property_is_explored_too(capsys: pytest.CaptureFixture[str]) -> None:
+def test_a_named_property_is_explored_too() -> None:
     """Its counterexample gives exit code 1, in one report with one exit code."""
     named = ["--property=service-available", "--examples=8", "--seed=1", "--stop-at-first", "--html=page.html"]
-    assert explored(app(replicas=1), *named)[0] == 1
-    text = capsys.readouterr().out
+    ran = explored(app(replicas=1), *named)
+
+    assert ran.code == 1
+    text = ran.out
     assert "service-available" in text
     assert text.count("exit code") == 1
 
@@ -197,7 +198,7 @@ def sturdy(**fields: Any) -> str:
 @pytest.mark.parametrize(("purpose", "stopped"), [("requests", True), ("readiness", True), ("nothing", False)])
 def test_a_service_goes_down_with_what_it_needs(purpose: str, stopped: bool) -> None:
     """The drain of a single pod takes its clients along."""
-    _, found = explored(as_text(sturdy(needs=f"cart: {purpose}"), app("cart")), *NO_FAULTS)
+    found = explored(as_text(sturdy(needs=f"cart: {purpose}"), app("cart")), *NO_FAULTS).data["overlaps"]
     assert found["one_event"] == ([{"object": "Service/web", "events": ["drain"]}] if stopped else [])
 
 
@@ -206,7 +207,7 @@ def test_a_service_goes_down_with_what_it_needs(purpose: str, stopped: bool) -> 
 def test_an_overlap_passes_to_clients_with_its_fix(purpose: str) -> None:
     """The cause is in the needed workload, and the client's trace replays."""
     both = as_text(sturdy(needs=f"db: {purpose}"), app("db", kind="StatefulSet", replicas=2))
-    _, found = explored(both, *NO_FAULTS, "--out=out", "--html=page.html")
+    found = explored(both, *NO_FAULTS, "--out=out", "--html=page.html").data["overlaps"]
     fixes = {each["objects"][0]: each["fix"] for each in found["findings"]}
     assert fixes["Service/web"] == fixes["Service/db"]
     assert main(["replay", "out/overlap-Service-web.json"]) == 0
@@ -218,23 +219,23 @@ def test_nodes_that_are_too_small_change_nothing() -> None:
     nodes = [node(f"n{n}", size={"cpu": cpu, "memory": "64Gi", "pods": 110}) for n, cpu in enumerate((32, 32, 1, 1))]
     Path("nodes.yaml").write_text(as_text(*nodes), encoding="utf-8")
     text = as_text(app("web", requests(cpu=2), replicas=3), budget())
-    _, found = explored(text, "--nodes=nodes.yaml", *NO_FAULTS[1:])
+    found = explored(text, "--nodes=nodes.yaml", *NO_FAULTS[1:]).data["overlaps"]
     assert any("node failure" in each["events"] for each in (*found["few_pods"], *found["one_event"]))
 
 
 @pytest.mark.slow
 def test_a_release_deletes_a_hook() -> None:
     """The rollout is that of the drill, so it alone is an outage, and a drain is none."""
-    _, found = explored(sturdy(container=pause(5), marks={"helm.sh/hook": "pre-upgrade"}), *NO_FAULTS)
+    found = explored(sturdy(container=pause(5), marks={"helm.sh/hook": "pre-upgrade"}), *NO_FAULTS).data["overlaps"]
     assert found["one_event"] == [{"object": "Service/web", "events": ["rollout"]}]
 
 
 @pytest.mark.slow
-def test_a_guess_that_is_not_simulated_is_named(capsys: pytest.CaptureFixture[str]) -> None:
+def test_a_guess_that_is_not_simulated_is_named() -> None:
     """The screen, the JSON and JUnit have it, and none speaks of a proof."""
-    code, found = explored(sturdy(container={"args": ["--leader-elect"]}), *NO_FAULTS, "--junit=junit.xml")
-    assert code == 0
-    for text in (capsys.readouterr().out, found["limits"][0]["text"], Path("junit.xml").read_text(encoding="utf-8")):
+    ran = explored(sturdy(container={"args": ["--leader-elect"]}), *NO_FAULTS, "--junit=junit.xml")
+    assert ran.code == 0
+    for text in (ran.out, ran.data["overlaps"]["limits"][0]["text"], Path("junit.xml").read_text(encoding="utf-8")):
         assert ("--leader-elect" in text, "PROVED" in text) == (True, False)
 
 
@@ -242,12 +243,12 @@ def test_a_guess_that_is_not_simulated_is_named(capsys: pytest.CaptureFixture[st
 def test_a_declared_fact_that_is_not_honoured_leaves_no_answer(monkeypatch: pytest.MonkeyPatch) -> None:
     """A new kind of fact needs no code in overlaps for that."""
     monkeypatch.setattr(limits, "OVERLAPS", Command(honours=()))
-    assert explored(QUORUM, *NO_FAULTS, "--set=kubernetes_version=1.37")[0] == 3
+    assert explored(QUORUM, *NO_FAULTS, "--set=kubernetes_version=1.37").code == 3
 
 
 @pytest.mark.slow
-def test_next_offers_nothing_that_the_run_has_done(capsys: pytest.CaptureFixture[str]) -> None:
+def test_next_offers_nothing_that_the_run_has_done() -> None:
     """After -v and --html, only the traces are left."""
-    explored(FLAWED, "-v", "--html=page.html")
+    ran = explored(FLAWED, "-v", "--html=page.html")
 
-    assert "add --out DIR for the traces\n" in capsys.readouterr().out
+    assert "add --out DIR for the traces\n" in ran.out

@@ -2,12 +2,12 @@
 
 from __future__ import annotations
 
-import json
-from collections.abc import Callable, Sequence
+from collections.abc import Sequence
 from pathlib import Path
 from typing import Any
 
 import pytest
+from support.harness.commands import run_command
 from support.kubernetes.group_manifests import AWAY_FROM, service, workload
 
 from clusterproof.checker.answering.preparing import prepare_subject
@@ -18,6 +18,8 @@ from clusterproof.checker.inputs.targets.resolving import expanded
 from clusterproof.checker.inputs.targets.subject import Part
 from clusterproof.checker.reports.progress import ProgressLine
 
+pytestmark = pytest.mark.usefixtures("in_empty_folder")
+
 QUIET = ("--fault=stop-control-plane=0", "--fault=crash-container=0", "--cores=1")
 GRAVEST_LAST = ("PROVED", "UNDETERMINED", "REFUTED")
 CANNOT = workload("cannot", replicas=3, spec=AWAY_FROM.format("cannot"))
@@ -25,19 +27,7 @@ ROOM = (workload("web", replicas=2, cpu="900m"), workload("db", cpu="900m"))
 BOTH = (workload("web"), service("both", "{tier: any}"), workload("db"))
 
 Verdicts = dict[tuple[str, str], str]
-Run = Callable[..., tuple[int, dict[str, Any], str]]
-
-
-@pytest.fixture
-def run(tmp_path: Path, monkeypatch: pytest.MonkeyPatch, capsys: pytest.CaptureFixture[str]) -> Run:
-    """Run a check; the result is its exit code, its JSON and what it prints."""
-    monkeypatch.chdir(tmp_path)
-
-    def check(*words: str) -> tuple[int, dict[str, Any], str]:
-        code = main(["check", *words, *QUIET, "--json=run.json"])
-        return code, json.loads(Path("run.json").read_text()), capsys.readouterr().out
-
-    return check
+CHECK = ("check", *QUIET, "--json=run.json")
 
 
 def write(*documents: str) -> None:
@@ -67,32 +57,32 @@ def verdicts(*found: dict[str, Any]) -> Verdicts:
         pytest.param(BOTH, ("k8s.yaml", "--slicing=off"), 2, id="indivisible"),
     ],
 )
-def test_all_parts_together(run: Run, documents: Sequence[str], words: Sequence[str], count: int) -> None:
+def test_all_parts_together(documents: Sequence[str], words: Sequence[str], count: int) -> None:
     """All parts together give the verdicts and the exit code of one check."""
     write(*documents)
-    code, whole, _ = run(*words)
-    parts = [run(*words, f"--part={number}/{count}") for number in range(1, count + 1)]
+    ran = run_command(*CHECK, *words)
+    parts = [run_command(*CHECK, *words, f"--part={number}/{count}") for number in range(1, count + 1)]
 
-    assert verdicts(whole) == verdicts(*(found for _, found, _ in parts))
-    assert code == max((each for each, _, _ in parts), key=(0, 3, 1).index)
-    assert len([found for _, found, _ in parts if found["states"]]) > 1 or "--slicing=off" in words
+    assert verdicts(ran.data) == verdicts(*(each.data for each in parts))
+    assert ran.code == max((each.code for each in parts), key=(0, 3, 1).index)
+    assert len([each for each in parts if each.data["states"]]) > 1 or "--slicing=off" in words
 
 
 @pytest.mark.slow
-def test_a_part_says_what_it_leaves_to_others(run: Run) -> None:
+def test_a_part_says_what_it_leaves_to_others() -> None:
     """A part names its number and how much it does; one without work succeeds and says why."""
     write(workload("web"), workload("db"))
     words = ("k8s.yaml", "--property=replicas-converge")
-    first, idle = run(*words, "--part=1/2"), run(*words, "--part=3/3")
+    first, idle = run_command(*CHECK, *words, "--part=1/2"), run_command(*CHECK, *words, "--part=3/3")
 
-    assert "part      1 of 2, with 1 of 2 searches; the other parts do the rest" in first[2]
-    assert (first[1]["part"], len(first[1]["properties"])) == ("1/2", 1)
-    assert (idle[0], idle[1]["properties"]) == (0, [])
-    assert idle[2].startswith("part 3 of 3, with nothing to do: there are 2 searches\n")
+    assert "part      1 of 2, with 1 of 2 searches; the other parts do the rest" in first.out
+    assert (first.data["part"], len(first.data["properties"])) == ("1/2", 1)
+    assert (idle.code, idle.data["properties"]) == (0, [])
+    assert idle.out.startswith("part 3 of 3, with nothing to do: there are 2 searches\n")
 
 
 @pytest.mark.slow
-def test_large_groups_come_first(run: Run) -> None:
+def test_large_groups_come_first() -> None:
     """A group that takes as long as all others has a part of its own."""
     write(workload("web"), workload("db"), workload("large", replicas=3), service("large"), workload("cache"))
     subject = prepare_subject(Request(target="k8s.yaml"), expanded(Request(target="k8s.yaml")), ProgressLine())
@@ -105,16 +95,16 @@ def test_large_groups_come_first(run: Run) -> None:
 
 
 @pytest.mark.slow
-def test_findings_of_earlier_parts(run: Run) -> None:
+def test_findings_of_earlier_parts() -> None:
     """The files of all parts of an earlier check are the baseline for any later part, however it is divided."""
     write(CANNOT, workload("web"))
     words = ("k8s.yaml", "--property=replicas-converge")
     for number in (1, 2):
-        run(*words, f"--part={number}/2")
+        run_command(*CHECK, *words, f"--part={number}/2")
         Path("run.json").rename(f"{number}.json")
-    code, _, text = run(*words, "--baseline=1.json", "--baseline=2.json", "--part=1/1")
+    ran = run_command(*CHECK, *words, "--baseline=1.json", "--baseline=2.json", "--part=1/1")
 
-    assert (code, text.splitlines()[0]) == (0, "Nothing changed since 1.json, 2.json: 1 finding.")
+    assert (ran.code, ran.out.splitlines()[0]) == (0, "Nothing changed since 1.json, 2.json: 1 finding.")
 
 
 @pytest.mark.parametrize(

@@ -12,6 +12,7 @@ from typing import Any
 
 import attrs
 import pytest
+from support.harness.commands import run_command
 from support.kubernetes.check_files import DEPLOYMENT, break_it, fix_it, lay_out
 from support.systems.small import nothing_is_lost, shop
 
@@ -35,7 +36,7 @@ def project(tmp_path_factory: pytest.TempPathFactory) -> Path:
     break_it(folder)
     words = ["--set", "workers=2", "--property", "replicas-converge", "--try-fixes=off", "--out", "traces"]
     with chdir(folder):
-        assert main(["check", "-f", "k8s", *words]) == 1
+        assert run_command("check", "-f", "k8s", *words).code == 1
     return folder
 
 

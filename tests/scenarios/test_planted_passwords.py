@@ -9,9 +9,9 @@ from typing import Any
 import pytest
 import yaml
 from observed.edge_manifests import seeds
+from support.harness.commands import run_command
 from support.kubernetes.builder import app, read
 
-from clusterproof.checker.cli import main
 from clusterproof.models.kubernetes.manifests.errors import ManifestError
 
 pytestmark = pytest.mark.slow
@@ -57,14 +57,14 @@ def planted_objects() -> Iterator[Any]:
                 yield {**seed, **each, "metadata": {**each["metadata"], "name": f"planted-{index}-{number}"}}
 
 
-def outputs(capsys: pytest.CaptureFixture[str], *words: str) -> str:
+def outputs(*words: str) -> str:
     """Run a command, and return its screen and all that it writes."""
-    main([*words, "-v", "--cores", "1", *FILES])
-    return "\n".join((*capsys.readouterr(), *(each.read_text() for each in Path("out").glob("*"))))
+    ran = run_command(*words, "-v", "--cores", "1", *FILES)
+    return "\n".join((ran.out, ran.err, *(each.read_text() for each in Path("out").glob("*"))))
 
 
 @pytest.fixture(autouse=True)
-def in_empty_folder(tmp_path, monkeypatch):
+def _folder_for_outputs(tmp_path, monkeypatch):
     """Work in an empty folder, as a job on GitHub that writes its summary."""
     monkeypatch.chdir(tmp_path)
     Path("out").mkdir()
@@ -81,12 +81,12 @@ def is_refused(manifest: Any) -> bool:
 
 
 @pytest.mark.parametrize("command", ["check", "drill"])
-def test_in_each_field_of_each_kind(capsys, command):
+def test_in_each_field_of_each_kind(command):
     """Each field of a valid object of each kind is replaced in turn."""
     Path("planted.yaml").write_text(yaml.safe_dump_all(filter(is_refused, planted_objects())))
     Path("web.yaml").write_text(app("web"))
 
-    text = outputs(capsys, command, "-f", "planted.yaml", "-f", "web.yaml", "--event", "container-crash")
+    text = outputs(command, "-f", "planted.yaml", "-f", "web.yaml", "--event", "container-crash")
 
     refused = text.count("must be a string, not a number")
     leak = next((line for line in text.splitlines() if str(DIGITS) in line), None)
@@ -94,12 +94,12 @@ def test_in_each_field_of_each_kind(capsys, command):
     assert refused > 100
 
 
-def test_in_each_field_of_a_check_file(capsys):
+def test_in_each_field_of_a_check_file():
     """A check file may hold the values of a chart."""
     refused = 0
     for each in planted(CHECK_FILE):
         Path("clusterproof.yaml").write_text(yaml.safe_dump(each))
-        text = outputs(capsys, "check")
+        text = outputs("check")
         refused += "must be" in text
 
         assert "must be" not in text or str(DIGITS) not in text, each

@@ -177,13 +177,15 @@ def test_one_namespace_does_not_answer_for_a_whole_node(tmp_path: Path) -> None:
 
 
 @pytest.mark.slow
-def test_a_note_says_which_namesake_it_means(tmp_path: Path, capsys: pytest.CaptureFixture[str]) -> None:
+def test_a_note_says_which_namesake_it_means(
+    tmp_path: Path,
+) -> None:
     """Staging and production often have the same names."""
     staging = [each | {"metadata": each["metadata"] | {"namespace": "staging"}} for each in (*WEB, CRASHING)]
 
-    drill(tmp_path, [*NODES, *WEB, pod("web-b", "n2"), *staging], "--node=n3", "--event=upgrade")
+    found = drill(tmp_path, [*NODES, *WEB, pod("web-b", "n2"), *staging], "--node=n3", "--event=upgrade")
 
-    assert capsys.readouterr().out.count("staging/web has 1 healthy pod of 2") == 1
+    assert found.ran.out.count("staging/web has 1 healthy pod of 2") == 1
 
 
 @pytest.mark.slow
@@ -276,11 +278,13 @@ def test_the_request_that_ends_an_outage_is_proposed(tmp_path: Path) -> None:
 
 
 @pytest.mark.slow
-def test_a_stuck_drain_comes_with_its_commands(tmp_path: Path, capsys: pytest.CaptureFixture[str]) -> None:
+def test_a_stuck_drain_comes_with_its_commands(
+    tmp_path: Path,
+) -> None:
     """The answer names the node, and the time of the state."""
-    drill(tmp_path, [*NODES, *WEB, CRASHING, budget("web", BLOCKED, minAvailable=1)], "--node=n1", "-v")
+    found = drill(tmp_path, [*NODES, *WEB, CRASHING, budget("web", BLOCKED, minAvailable=1)], "--node=n1", "-v")
 
-    report = " ".join(capsys.readouterr().out.split())
+    report = found.ran.screen
     assert report.startswith("Do not drain n1 yet: the drain of n1 hangs.")
     assert "for node in n1; do kubectl --context staging drain $node" in report
     assert f"The state is that of {ago(0)}" in report
@@ -416,11 +420,13 @@ def test_a_service_that_is_down_can_be_accepted(tmp_path: Path) -> None:
 
 
 @pytest.mark.slow
-def test_a_crashing_pod_is_to_be_repaired(tmp_path: Path, capsys: pytest.CaptureFixture[str]) -> None:
+def test_a_crashing_pod_is_to_be_repaired(
+    tmp_path: Path,
+) -> None:
     """Accepting its outages would also hide those of a later crash."""
-    drill(tmp_path, [*NODES, *WEB, CRASHING], "--event=container-crash", "-v")
+    found = drill(tmp_path, [*NODES, *WEB, CRASHING], "--event=container-crash", "-v")
 
-    said = " ".join(capsys.readouterr().out.split())
+    said = found.ran.screen
     assert ("Repair the pods" in said, "--accept" in said) == (True, False)
 
 

@@ -2,10 +2,10 @@
 
 from __future__ import annotations
 
-import json
 from pathlib import Path
 
 import pytest
+from support.harness.commands import run_command, run_on
 from support.kubernetes.builder import (
     apart,
     as_text,
@@ -26,12 +26,13 @@ from support.kubernetes.builder import (
     workload,
 )
 
-from clusterproof.checker.cli import main
 from clusterproof.checker.inputs.clusters import quota_reach
 from clusterproof.checker.inputs.targets.request import ActionChoice, FaultChoice, Request
 from clusterproof.checker.inputs.targets.subject import Preparation
 from clusterproof.checker.recovery.planning import events_subject
 from clusterproof.models.kubernetes.setup.workloads import replicas_of
+
+pytestmark = pytest.mark.usefixtures("in_empty_folder")
 
 PLAIN, BUT, REFUTED = "PROVED", "PROVED, but", "REFUTED"
 CPU = requests(cpu="100m")
@@ -71,21 +72,13 @@ def has_quota(plan) -> bool:
     return any(each.constants.quotas for each in plan.groups)
 
 
-@pytest.fixture
-def cell(tmp_path, monkeypatch):
-    """Return a function that gives the first cell of `web`, and replays all counterexamples."""
-    monkeypatch.chdir(tmp_path)
-
-    def checked(event: str, *objects):
-        Path("app.yaml").write_text(as_text(*objects))
-        main(f"check -f app.yaml --json out.json --out traces --cores 1 --try-fixes off --event {event}".split())
-        for each in Path("traces").glob("*.json"):
-            assert main(["replay", str(each)]) == 0
-            each.unlink()
-        cells = json.loads(Path("out.json").read_text())["cells"]
-        return next(each for each in cells if each["workload"].endswith("/web"))
-
-    return checked
+def cell(event: str, *objects):
+    """Return the first cell of web, and replay all counterexamples."""
+    ran = run_on(f"check --out traces --event {event}", *objects)
+    for each in Path("traces").glob("*.json"):
+        assert run_command("replay", str(each)).code == 0
+        each.unlink()
+    return ran.cell()
 
 
 def test_a_quota_out_of_reach_joins_nothing():
@@ -194,7 +187,7 @@ MISTAKES = {
 
 @pytest.mark.slow
 @pytest.mark.parametrize("name", MISTAKES)
-def test_a_quota_within_reach_refutes(cell, monkeypatch, name):
+def test_a_quota_within_reach_refutes(monkeypatch, name):
     """The mended quota passes, and the flawed one passes only if a mistake is planted in the bound."""
     event, objects, flawed, mended, function, planted = MISTAKES[name]
 
@@ -209,7 +202,7 @@ def test_a_quota_within_reach_refutes(cell, monkeypatch, name):
 @pytest.mark.slow
 @pytest.mark.parametrize("event", ["rollout", "upgrade", "worker-lost"])
 @pytest.mark.parametrize(("kind", "pods"), [("Deployment", 3), ("StatefulSet", 2), ("DaemonSet", 4)])
-def test_the_smallest_quota_out_of_reach_changes_no_cell(cell, event, kind, pods):
+def test_the_smallest_quota_out_of_reach_changes_no_cell(event, kind, pods):
     """The search that has the quota agrees."""
     objects = workload(kind=kind), quota({"pods": pods})
     assert not has_quota(plan_of(*objects))
@@ -219,7 +212,7 @@ def test_the_smallest_quota_out_of_reach_changes_no_cell(cell, event, kind, pods
 
 @pytest.mark.slow
 @pytest.mark.parametrize(("storage", "word"), [("1Gi", "UNDETERMINED"), ("2Gi", PLAIN)])
-def test_the_storage_of_a_quota_out_of_reach_still_counts(cell, storage, word):
+def test_the_storage_of_a_quota_out_of_reach_still_counts(storage, word):
     """No event reaches its number of pods, but the claims may exceed it."""
     objects = workload(kind="StatefulSet", replicas=2, volumeClaimTemplates=[disk()]), INJECTOR
 
@@ -227,14 +220,14 @@ def test_the_storage_of_a_quota_out_of_reach_still_counts(cell, storage, word):
 
 
 @pytest.mark.slow
-def test_a_trace_gets_the_model_of_its_search(cell):
+def test_a_trace_gets_the_model_of_its_search():
     """Its group lacks the quota, so `replay` must not find one."""
     assert cell("upgrade", WEB, API, budget(minAvailable=2), quota({"pods": 99}))["shown"] == REFUTED
 
 
 @pytest.mark.slow
 @pytest.mark.parametrize(("key", "flawed", "mended"), [("requests.cpu", "900m", "1"), ("limits.cpu", "2", "2200m")])
-def test_a_quota_counts_the_sidecar_that_a_dump_shows(cell, key, flawed, mended):
+def test_a_quota_counts_the_sidecar_that_a_dump_shows(key, flawed, mended):
     """The template alone would leave room for the surge pod."""
     web = workload("web", {"resources": {"limits": {"cpu": "100m"}}}, strategy=SURGE)
     objects = web, dumped("web", 0, PROXY)
@@ -269,7 +262,7 @@ def injector(**fields):
     ],
     ids=["tight", "loose", "a count", "other pods", "a neighbour", "validating", "a label", "off", "a mere setting"],
 )
-def test_beside_an_injector_a_quota_is_a_limit(cell, objects, hard, words):
+def test_beside_an_injector_a_quota_is_a_limit(objects, hard, words):
     """Nothing says how large its containers are, so no amount is out of reach for certain."""
     found = cell("rollout --workload web", WEB, *objects, quota(hard))
 
@@ -279,7 +272,7 @@ def test_beside_an_injector_a_quota_is_a_limit(cell, objects, hard, words):
 
 @pytest.mark.slow
 @pytest.mark.parametrize(("pods", "is_limited"), [(3, True), (7, False)])
-def test_the_pods_of_other_owners_limit_a_quota_within_reach(cell, pods, is_limited):
+def test_the_pods_of_other_owners_limit_a_quota_within_reach(pods, is_limited):
     """The model lacks them, although they take a part of the quota."""
     found = cell("rollout", WEB, dumped("other"), quota({"pods": pods}))
 

@@ -19,6 +19,7 @@ from support.kubernetes.group_manifests import AWAY_FROM, service, workload
 pytestmark = [
     pytest.mark.slow,
     pytest.mark.skipif(sys.platform != "linux" or not find_spec("ray"), reason="needs Linux and the extra `test-ray`"),
+    pytest.mark.usefixtures("in_empty_folder"),
 ]
 
 PROGRAM = """
@@ -65,11 +66,6 @@ def local(nodes, groups, tmp_path_factory: pytest.TempPathFactory) -> tuple[dict
         result, traces = ended(start(nodes, *groups, "--out=out"))[0], written_traces()
     assert traces
     return result, traces
-
-
-@pytest.fixture(autouse=True)
-def _in_an_empty_folder(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> None:
-    monkeypatch.chdir(tmp_path)
 
 
 def start(nodes, *words: str, before: str = "", what: str = "check") -> subprocess.Popen:

@@ -1,6 +1,7 @@
 """An unknown object limits the cells, and excuses the mistakes, that it can reach, and no others."""
 
 import pytest
+from support.harness.commands import run_command
 from support.kubernetes.builder import (
     apart,
     app,
@@ -21,7 +22,6 @@ from support.kubernetes.builder import (
     workload,
 )
 from support.kubernetes.checked_dumps import checked
-from support.kubernetes.tight_clusters import command
 
 from clusterproof.checker.inputs.clusters.facts.reach import unknown_parts
 from clusterproof.checker.inputs.clusters.facts.reached_workloads import ReachedWorkloads
@@ -149,7 +149,7 @@ def test_only_cells_that_depend_on_it_have_a_limit(tmp_path, objects, options, l
     )
 
     assert {cell["event"]: each["code"] for cell in found.data["cells"] for each in cell["limits"]} == limits
-    assert (found.code, found.text.count("archive")) == (0, 1), found.text
+    assert (found.code, found.out.count("archive")) == (0, 1), found.out
 
 
 @pytest.mark.slow
@@ -160,9 +160,9 @@ def test_only_a_release_into_its_namespace_excuses_a_dead_service(tmp_path, targ
     dead = inside("shop", workload(), service(selector={"app": "wbe"}), workload("cart"))
     (tmp_path / "all.yaml").write_text(as_text(*dead, *inside("flux-system", charts, release(targetNamespace=target))))
 
-    found, text = command("check", "-f", str(tmp_path), "--event=container-crash", "--cores=1")
+    ran = run_command("check", "-f", str(tmp_path), "--event=container-crash", "--cores=1")
 
-    assert found == code, text
+    assert ran.code == code, ran.said
 
 
 @pytest.mark.slow

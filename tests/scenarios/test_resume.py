@@ -11,6 +11,7 @@ from contextlib import chdir
 from pathlib import Path
 
 import pytest
+from support.harness.commands import run_command
 from support.harness.resuming import facts_in
 from support.kubernetes.group_manifests import workload
 
@@ -118,7 +119,7 @@ def finished(tmp_path_factory: pytest.TempPathFactory) -> Path:
     folder = tmp_path_factory.mktemp("finished")
     (folder / "k8s.yaml").write_text(workload("web"))
     with chdir(folder):
-        assert main([*GROUPS, "--property", "replicas-converge", "--checkpoint", "kept"]) == 0
+        assert run_command(*GROUPS, "--property", "replicas-converge", "--checkpoint", "kept").code == 0
     return folder
 
 

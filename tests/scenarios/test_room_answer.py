@@ -13,7 +13,7 @@ from support.kubernetes.full_nodes import asking, checked, nodes
 from clusterproof.checker.cli import main
 from clusterproof.checker.recovery import proving
 
-pytestmark = pytest.mark.slow
+pytestmark = [pytest.mark.slow, pytest.mark.usefixtures("in_empty_folder")]
 
 WEB = asking("web", 1)
 DB = asking("db", "100m", kind="StatefulSet", serviceName="db")
@@ -63,11 +63,6 @@ CASES = {
 }
 
 
-@pytest.fixture(autouse=True)
-def _in_empty_folder(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> None:
-    monkeypatch.chdir(tmp_path)
-
-
 @pytest.mark.parametrize("name", CASES)
 def test_sentence(name: str) -> None:
     """The screen and the JSON have the answer that the cells allow."""
@@ -99,7 +94,7 @@ def test_the_margin_holds() -> None:
         f"{YES}, even if resource requests grow by 25%. The capacity check counts only the 2 pods of the manifests"
     )
     assert data["room"]["margin"] == {"percent": 25, "in_every_placement": True}
-    assert [checked([asking("web", cpu), asking("mail", cpu)], nodes(2)).exit_code for cpu in (1, "1040m")] == [0, 1]
+    assert [checked([asking("web", cpu), asking("mail", cpu)], nodes(2)).code for cpu in (1, "1040m")] == [0, 1]
 
 
 def test_it_names_what_was_counted() -> None:

@@ -4,16 +4,15 @@ with the node that has the highest score.
 
 from __future__ import annotations
 
-import json
 from pathlib import Path
-from typing import Any
 
 import pytest
+from support.harness.commands import Ran, run_command
 from support.kubernetes.clusters import deployment, service
 
 from clusterproof.checker.cli import main
 
-pytestmark = pytest.mark.slow
+pytestmark = [pytest.mark.slow, pytest.mark.usefixtures("in_empty_folder")]
 
 ON_HOST = "topologyKey: kubernetes.io/hostname, labelSelector: {matchLabels: {app: web}}"
 APART = (
@@ -40,59 +39,57 @@ scope: {scheduler: %s}
 DRAINED = "actions: [{drain: kind-worker}]\n"
 
 
-def check(scheduler: str, spec: str, further: str = "") -> tuple[int, dict[str, Any]]:
-    """Return the exit code and the JSON of a check of two replicas with this spec, behind a Service."""
+def check(scheduler: str, spec: str, further: str = "") -> Ran:
+    """Check two replicas with this spec, behind a Service."""
     Path("web.yaml").write_text("\n---\n".join((deployment(2, spec=spec), service())))
     Path("kind.yaml").write_text(KIND)
     Path("check.yaml").write_text(CHECK % scheduler + further)
-    code = main(["check", "check.yaml", "-v", "--json", "run.json"])
-    return code, json.loads(Path("run.json").read_text())
-
-
-@pytest.fixture(autouse=True)
-def _in_a_directory(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> None:
-    monkeypatch.chdir(tmp_path)
+    return run_command("check", "check.yaml", "-v", "--json", "run.json")
 
 
 @pytest.mark.parametrize("spec", [APART, SPREAD, ""], ids=["preferred anti-affinity", "ScheduleAnyway", "as it comes"])
-def test_scores_keep_replicas_apart(spec: str, capsys: pytest.CaptureFixture[str]) -> None:
+def test_scores_keep_replicas_apart(
+    spec: str,
+) -> None:
     """With scores, a Service survives the crash of one node, because preferences or constraints keep its replicas
     apart.
     """
-    code, data = check("highest-score", spec)
-    text = " ".join(capsys.readouterr().out.split())
+    ran = check("highest-score", spec)
+    text = ran.screen
 
-    assert (code, [one["verdict"] for one in data["properties"]]) == (0, ["PROVED"])
-    assert (data["exhaustive"], data["states"]) == (True, 289)
+    assert (ran.code, [one["verdict"] for one in ran.data["properties"]]) == (0, ["PROVED"])
+    assert (ran.data["exhaustive"], ran.data["states"]) == (True, 289)
     assert "scheduler highest-score: a node with the highest score" in text
     assert "nodes of 4 cores and 8 GiB without other pods" in text
     assert "the scheduler may choose any node on which a pod fits" not in text
 
 
-def test_any_feasible_node_may_be_the_same(capsys: pytest.CaptureFixture[str]) -> None:
+def test_any_feasible_node_may_be_the_same() -> None:
     """Without scores, both replicas may be on the same node, and may be lost with it."""
-    code, data = check("any-feasible-node", APART)
+    ran = check("any-feasible-node", APART)
 
-    assert (code, [one["verdict"] for one in data["properties"]]) == (1, ["REFUTED"])
-    assert "the scheduler may choose any node on which a pod fits" in capsys.readouterr().out
+    assert (ran.code, [one["verdict"] for one in ran.data["properties"]]) == (1, ["REFUTED"])
+    assert "the scheduler may choose any node on which a pod fits" in ran.out
 
 
-def test_replicas_that_prefer_company(capsys: pytest.CaptureFixture[str]) -> None:
+def test_replicas_that_prefer_company() -> None:
     """Two replicas that prefer the same node are lost together with it, even with scores."""
-    code, _ = check("highest-score", TOGETHER)
+    ran = check("highest-score", TOGETHER)
 
-    assert code == 1
-    assert "web-a, web-b run on kind-worker" in " ".join(capsys.readouterr().out.split())
+    assert ran.code == 1
+    assert "web-a, web-b run on kind-worker" in ran.screen
 
 
 @pytest.mark.parametrize("scheduler", ["highest-score", "any-feasible-node"])
-def test_scores_do_not_help_where_one_node_is_left(scheduler: str, capsys: pytest.CaptureFixture[str]) -> None:
+def test_scores_do_not_help_where_one_node_is_left(
+    scheduler: str,
+) -> None:
     """If a drain leaves only one node, both replicas may be lost with it, with and without scores."""
-    code, data = check(scheduler, APART, DRAINED)
-    (found,) = data["properties"]
+    ran = check(scheduler, APART, DRAINED)
+    (found,) = ran.data["properties"]
 
-    assert (code, found["verdict"]) == (1, "REFUTED")
-    assert "crash-node" in capsys.readouterr().out
+    assert (ran.code, found["verdict"]) == (1, "REFUTED")
+    assert "crash-node" in ran.out
 
 
 @pytest.mark.parametrize(
@@ -105,7 +102,6 @@ def test_scores_do_not_help_where_one_node_is_left(scheduler: str, capsys: pytes
 def test_scores_that_are_not_known(setting: str, why: str, capsys: pytest.CaptureFixture[str]) -> None:
     """A cluster whose scores are unknown is refused in one line with --scheduler highest-score, but not by default."""
     check("highest-score", APART)
-    capsys.readouterr()
 
     assert main(["check", "check.yaml", "--set", setting]) == 2
     assert capsys.readouterr().err == f"clusterproof: check.yaml:5: scope.scheduler: {why}; write any-feasible-node\n"

@@ -6,6 +6,7 @@ from pathlib import Path
 from unittest import mock
 
 import pytest
+from support.harness.commands import Ran
 from support.kubernetes.builder import (
     Object,
     apart,
@@ -20,13 +21,13 @@ from support.kubernetes.builder import (
     requests,
     workload,
 )
-from support.kubernetes.full_nodes import Checked, asking, cell_of, checked, nodes
+from support.kubernetes.full_nodes import asking, cell_of, checked, nodes
 
 from clusterproof.checker.cli import main
 from clusterproof.checker.recovery import event_search, large_searches
 from clusterproof.checker.recovery.room import drains
 
-pytestmark = pytest.mark.slow
+pytestmark = [pytest.mark.slow, pytest.mark.usefixtures("in_empty_folder")]
 
 BLOCKING = [workload("api"), budget("api", minAvailable=1)]
 MENDED = [workload("api"), budget("api")]
@@ -49,12 +50,7 @@ TIED = {
 }
 
 
-@pytest.fixture(autouse=True)
-def _in_empty_folder(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> None:
-    monkeypatch.chdir(tmp_path)
-
-
-def upgraded(objects: list[Object], *words: str, workers: list[Object] = POOLS) -> Checked:
+def upgraded(objects: list[Object], *words: str, workers: list[Object] = POOLS) -> Ran:
     """Check the drain of some workers."""
     return checked(objects, workers, "--event=upgrade", *words)
 
@@ -72,7 +68,7 @@ def test_an_accepted_drain_turns_no_neighbour_red() -> None:
     """Only the pinned neighbour gets the limit, and the run passes."""
     found = upgraded([PINNED, workload("mail"), *BLOCKING], "--accept=api:upgrade")
 
-    assert (cell_of(found), cell_of(found, "mail"), found.exit_code) == (LIMITED, PLAIN, 0)
+    assert (cell_of(found), cell_of(found, "mail"), found.code) == (LIMITED, PLAIN, 0)
 
 
 def test_the_drain_of_another_pool_is_harmless() -> None:

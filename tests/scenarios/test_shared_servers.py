@@ -6,22 +6,18 @@ from pathlib import Path
 from typing import Any
 
 import pytest
+from support.harness.commands import Ran
 from support.kubernetes import dumps
 from support.kubernetes.builder import Object, node, workload
-from support.kubernetes.full_nodes import Checked, asking, cell_of, checked, nodes
+from support.kubernetes.full_nodes import asking, cell_of, checked, nodes
 
 from clusterproof.checker.cli import main
 
-pytestmark = pytest.mark.slow
+pytestmark = [pytest.mark.slow, pytest.mark.usefixtures("in_empty_folder")]
 
 ROLE = {"node-role.kubernetes.io/control-plane": "true"}
 K3S = {**ROLE, "node.kubernetes.io/instance-type": "k3s"}
 WEB = asking("web")
-
-
-@pytest.fixture(autouse=True)
-def _in_own_folder(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> None:
-    monkeypatch.chdir(tmp_path)
 
 
 def servers(count: int, labels: dict[str, str] = K3S, **spec: Any) -> list[Object]:
@@ -29,7 +25,7 @@ def servers(count: int, labels: dict[str, str] = K3S, **spec: Any) -> list[Objec
     return [node(f"server-{n}", labels, {"cpu": 2}, **spec) for n in range(1, count + 1)]
 
 
-def input_limits(found: Checked) -> list[str]:
+def input_limits(found: Ran) -> list[str]:
     """Return the codes of the limits of the whole input."""
     return [each["code"] for each in found.data.get("input_limits", ())]
 
@@ -49,11 +45,11 @@ def test_a_needed_server_is_the_exception() -> None:
     cluster = [*servers(1), *nodes(1)]
     found, full = checked([WEB], cluster), checked([asking("web", replicas=2)], cluster)
 
-    assert (found.exit_code, cell_of(found)) == (0, ("PROVED, but", ["control-plane-node"]))
+    assert (found.code, cell_of(found)) == (0, ("PROVED, but", ["control-plane-node"]))
     assert found.data["room"]["can_lose_a_worker"] == "yes, but"
     assert "server-1" in found.screen.partition(". ")[0]
-    assert checked([WEB], cluster, "--strict").exit_code == 3
-    assert (full.exit_code, input_limits(full)) == (1, ["control-plane-node"])
+    assert checked([WEB], cluster, "--strict").code == 3
+    assert (full.code, input_limits(full)) == (1, ["control-plane-node"])
 
 
 @pytest.mark.parametrize(("count", "expected"), [(1, ("PROVED, but", ["control-plane-node"])), (3, ("PROVED", []))])
@@ -85,7 +81,7 @@ def test_static_pods_are_assumed_only_if_unknown() -> None:
     """A pod of two cores fits on a server of two cores if the dump shows that it has no static pods."""
     dns = dumps.changed(dumps.pod("dns-a", "server-1"), namespace="kube-system")
 
-    assert [checked([WEB], [*servers(3, ROLE), *pods]).exit_code for pods in ([], [dns])] == [1, 0]
+    assert [checked([WEB], [*servers(3, ROLE), *pods]).code for pods in ([], [dns])] == [1, 0]
 
 
 @pytest.mark.parametrize("cluster", [servers(1), nodes(1)])
@@ -93,10 +89,10 @@ def test_the_only_node_needs_no_search(cluster: list[Object]) -> None:
     """No cell is proved, and a pod that never starts is still refuted."""
     found = checked([WEB, workload("agent", kind="DaemonSet")], cluster)
 
-    assert (found.exit_code, found.data["room"]["can_lose_a_worker"], input_limits(found)) == (0, "no", ["only-node"])
+    assert (found.code, found.data["room"]["can_lose_a_worker"], input_limits(found)) == (0, "no", ["only-node"])
     assert {(each["shown"], each["verdict"]) for each in found.data["cells"]} == {("may wait", None)}
-    assert checked([WEB], cluster, "--strict").exit_code == 3
-    assert checked([asking("web", 3)], cluster).exit_code == 1
+    assert checked([WEB], cluster, "--strict").code == 3
+    assert checked([asking("web", 3)], cluster).code == 1
 
 
 @pytest.mark.parametrize(("replicas", "words", "code"), [(1, [], 0), (2, [], 1), (1, ["--bound=states=2"], 3)])
@@ -107,7 +103,7 @@ def test_an_unmodelled_version_qualifies_no_row(replicas: int, words: list[str],
     found = checked([asking("web", replicas=replicas)], cluster, "--html=out.html", *words)
 
     page = Path("out.html").read_text()
-    assert (found.exit_code, input_limits(found)) == (code, ["unmodelled-version"])
+    assert (found.code, input_limits(found)) == (code, ["unmodelled-version"])
     assert [each.count("Kubernetes 1.99") for each in found.screen.split("exit code")] == [1, 1]
     assert "Kubernetes 1.99" in page
     assert "PROVED, but" not in found.screen + page

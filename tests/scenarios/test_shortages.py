@@ -15,18 +15,13 @@ from clusterproof.checker.cli import main
 from clusterproof.checker.render.itf import read_trace
 from clusterproof.testing import PropertyFailed, check, system_from
 
-pytestmark = pytest.mark.slow
+pytestmark = [pytest.mark.slow, pytest.mark.usefixtures("in_empty_folder")]
 
 pytest_plugins = ["pytester"]
 
 TRY = "--try-fixes=on"
 PAIR = [asking("web"), asking("mail")]
 """Each fills one node."""
-
-
-@pytest.fixture(autouse=True)
-def _in_empty_folder(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> None:
-    monkeypatch.chdir(tmp_path)
 
 
 def test_one_finding_with_a_fix_that_works() -> None:
@@ -42,7 +37,7 @@ def test_one_finding_with_a_fix_that_works() -> None:
     assert sorted(shortage["objects"]) == ["Deployment/mail", "Deployment/web"]
     assert (shortage["resources"], shortage["enough"]) == (["cpu"], [{"like": "main-1", "number": 1}])
     assert [each["codes"] for each in data["findings"]] == [["unschedulable"]] * 2
-    assert checked(PAIR, nodes(3, "main")).exit_code == 0
+    assert checked(PAIR, nodes(3, "main")).code == 0
 
 
 def test_the_number_of_nodes_is_found() -> None:
@@ -54,7 +49,7 @@ def test_the_number_of_nodes_is_found() -> None:
     assert screen.startswith(
         "Even before a worker is lost, 1 pod may not fit on any node. The cluster needs 2 more nodes like"
     )
-    assert [checked(pods, nodes(count)).exit_code for count in (3, 4)] == [1, 0]
+    assert [checked(pods, nodes(count)).code for count in (3, 4)] == [1, 0]
 
 
 def test_a_trial_that_is_cut_short_gives_a_lower_bound(monkeypatch: pytest.MonkeyPatch) -> None:
@@ -186,7 +181,7 @@ def test_each_workload_is_accepted_by_itself() -> None:
     """Who accepts the shortage for one workload has not accepted it for the other."""
     one, both = ["--accept=web:unschedulable"], ["--accept=web:unschedulable", "--accept=mail:unschedulable"]
 
-    assert [checked(PAIR, nodes(2), *words).exit_code for words in (one, both)] == [1, 0]
+    assert [checked(PAIR, nodes(2), *words).code for words in (one, both)] == [1, 0]
 
 
 def test_the_trace_keeps_the_shortage() -> None:

@@ -8,6 +8,7 @@ from pathlib import Path
 
 import attrs
 import pytest
+from support.harness.commands import run_on
 from support.kubernetes.builder import (
     HOSTNAME,
     ZONE,
@@ -41,7 +42,7 @@ from clusterproof.checker.testing.building import source_of
 from clusterproof.limits import Limit, LimitKind
 from clusterproof.testing import system_from
 
-pytestmark = pytest.mark.slow
+pytestmark = [pytest.mark.slow, pytest.mark.usefixtures("in_empty_folder")]
 
 PLAIN, BUT, REFUTED = "PROVED", "PROVED, but", "REFUTED"
 REGION = "topology.kubernetes.io/region"
@@ -248,23 +249,14 @@ PAIRS = {
 """The event with further options, the common objects, the flaw with the cell of `web`, and what mends it."""
 
 
-@pytest.fixture
-def cell(tmp_path, monkeypatch):
-    """Return a function that gives the first cell of `web`."""
-    monkeypatch.chdir(tmp_path)
-
-    def checked(event: str, *objects):
-        Path("app.yaml").write_text(as_text(*objects))
-        main(f"check -f app.yaml --json out.json --out traces --cores 1 --try-fixes off --event {event}".split())
-        cells = json.loads(Path("out.json").read_text())["cells"]
-        return next(each for each in cells if each["workload"].endswith("/web"))
-
-    return checked
+def cell(event: str, *objects):
+    """Return the first cell of web, and write the folder traces."""
+    return run_on(f"check --out traces --event {event}", *objects).cell()
 
 
 @pytest.mark.parametrize("name", PAIRS)
 @pytest.mark.usefixtures("without_scenarios")
-def test_the_flawed_version_gets_no_plain_proof(cell, name):
+def test_the_flawed_version_gets_no_plain_proof(name):
     """The mended version gets one, and each counterexample is an ordinary trace."""
     event, objects, (flawed, word), mended = PAIRS[name]
 
@@ -286,7 +278,7 @@ def test_zonal_disks_get_all_zones_and_not_all_workers():
     assert len(own) < len(whole)
 
 
-def test_a_group_in_one_zone_keeps_the_workers_that_it_needs_there(cell):
+def test_a_group_in_one_zone_keeps_the_workers_that_it_needs_there():
     """Although another workload adds zones, the pods still find a worker each in their own one."""
     pinned = apart() | {"nodeSelector": {ZONE: "zone-a"}}
     web = workload(kind="StatefulSet", replicas=3, pod=pinned, volumeClaimTemplates=[disk()])
@@ -297,7 +289,7 @@ def test_a_group_in_one_zone_keeps_the_workers_that_it_needs_there(cell):
 
 @pytest.mark.parametrize(("counted", "verdict"), [({"part": "all"}, "REFUTED"), ({"app": "web"}, "PROVED")])
 @pytest.mark.parametrize("zones", ["", "bbbbaaa"], ids=["assumed nodes", "described nodes"])
-def test_a_spread_that_counts_a_daemon_set_keeps_all_workers(cell, zones, counted, verdict):
+def test_a_spread_that_counts_a_daemon_set_keeps_all_workers(zones, counted, verdict):
     """If the disk is in the zone with most workers, their pods leave no place for a new one there."""
     even = spread(key=ZONE, labelSelector={"matchLabels": counted})
     web = workload(kind="StatefulSet", labels={"part": "all"}, pod=even, volumeClaimTemplates=[disk()])
@@ -310,7 +302,7 @@ def test_a_spread_that_counts_a_daemon_set_keeps_all_workers(cell, zones, counte
     assert found["verdict"] == verdict
 
 
-def test_an_accepted_finding_hides_none_at_another_size(cell):
+def test_an_accepted_finding_hides_none_at_another_size():
     """One pod blocks the drain, and with two, the disk keeps one from starting."""
     objects = workload("web", CPU, replicas=2, pod=mounts("data"), strategy=RECREATE), disk(), autoscaler(1, 2)
 
@@ -320,7 +312,7 @@ def test_an_accepted_finding_hides_none_at_another_size(cell):
     assert json.loads(Path("out.json").read_text())["exit_code"] == 1
 
 
-def test_an_accepted_cause_hides_no_other_at_another_size(cell):
+def test_an_accepted_cause_hides_no_other_at_another_size():
     """The disk holds up the rollout of one pod, and the second pod of the written size never starts."""
     objects = workload("web", CPU, replicas=2, pod=mounts("data"), strategy=SURGE), disk(), autoscaler(1, 2)
 
@@ -330,7 +322,7 @@ def test_an_accepted_cause_hides_no_other_at_another_size(cell):
     assert (found["exit_code"], [each["codes"] for each in found["findings"]]) == (1, [["missing-replicas"]])
 
 
-def test_a_joined_webhook_excuses_its_client_only_while_it_is_away(cell):
+def test_a_joined_webhook_excuses_its_client_only_while_it_is_away():
     """A harmless quota puts both into one search, where the client still never leaves a lost worker."""
     objects = app("gate", kind="StatefulSet"), webhook("gate", **ONLY_WEB), quota({"pods": 4})
 
@@ -347,7 +339,7 @@ def test_a_joined_webhook_excuses_its_client_only_while_it_is_away(cell):
     ],
     ids=["size", "nodes", "webhook", "spare workers"],
 )
-def test_a_simulation_that_does_not_finish_leaves_a_limit(cell, monkeypatch, objects, words):
+def test_a_simulation_that_does_not_finish_leaves_a_limit(monkeypatch, objects, words):
     """The limit says what was not played back."""
     assert cell("container-crash --workload web", *objects)["shown"] == PLAIN
 
@@ -358,7 +350,7 @@ def test_a_simulation_that_does_not_finish_leaves_a_limit(cell, monkeypatch, obj
     assert any(words in each["text"] and each["code"] == "not-played-back" for each in found["limits"])
 
 
-def test_one_run_answers_for_no_size_whose_placement_matters(cell, monkeypatch):
+def test_one_run_answers_for_no_size_whose_placement_matters(monkeypatch):
     """Without its search, such a size is a limit, although its simulation has passed."""
     objects = workload("web", CPU, pod=apart(), strategy=IN_PLACE), autoscaler(1, 2)
     assert cell("rollout", *objects)["shown"] == PLAIN
@@ -373,14 +365,14 @@ def test_one_run_answers_for_no_size_whose_placement_matters(cell, monkeypatch):
     ]
 
 
-def test_a_group_that_lost_nothing_is_not_played_back(cell, monkeypatch):
+def test_a_group_that_lost_nothing_is_not_played_back(monkeypatch):
     """Its first simulation already had all that is written."""
     monkeypatch.setattr(variants, "simulation_of", None)
 
     assert cell("all", workload(replicas=2), workload("other"))["shown"] == PLAIN
 
 
-def test_a_record_that_nothing_answers_limits_its_cells(cell, monkeypatch):
+def test_a_record_that_nothing_answers_limits_its_cells(monkeypatch):
     """A new simplification is safe before anyone has written its answer."""
     limit = Limit(LimitKind.NOT_PLAYED_BACK, "Deployment/web", "with something new")
     record = Simplification(cover=Cover.GUARANTEE, limit=limit, rows=("Deployment/web",))
@@ -391,7 +383,7 @@ def test_a_record_that_nothing_answers_limits_its_cells(cell, monkeypatch):
     assert cell("rollout", workload())["shown"] == PLAIN
 
 
-def test_other_nodes_of_the_whole_cluster_are_a_change(cell):
+def test_other_nodes_of_the_whole_cluster_are_a_change():
     """The group itself is the same, but its playback is not."""
     Path("old.yaml").write_text(as_text(workload(kind="DaemonSet"), workload("other")))
 

@@ -2,12 +2,11 @@
 
 from __future__ import annotations
 
-import json
 import re
 from pathlib import Path
-from typing import NamedTuple
 
 import pytest
+from support.harness.commands import run_command
 from support.kubernetes.builder import (
     apart,
     as_text,
@@ -24,7 +23,6 @@ from support.kubernetes.builder import (
 )
 
 from clusterproof.checker.answering import check_trials
-from clusterproof.checker.cli import main
 from clusterproof.checker.recovery import large_searches
 from clusterproof.checker.running.simulation import Simulation
 from clusterproof.models.kubernetes.api.topology import NodeSpec, Topology
@@ -41,22 +39,11 @@ LARGE, SMALL = workload(replicas=6), workload("cart")
 SETTING = "large_searches: simulate"
 
 
-class Run(NamedTuple):
-    """What a check has given."""
-
-    code: int
-    data: dict
-    screen: str
-
-    def cell(self, name, event):
-        """Return what a cell reads."""
-        return next(
-            e["shown"] for e in self.data["cells"] if (e["workload"], e["event"]) == (f"Deployment/{name}", event)
-        )
-
-
 @pytest.fixture
-def check(tmp_path, monkeypatch, capsys):
+def check(
+    tmp_path,
+    monkeypatch,
+):
     """Return a function that checks some objects through a check file, with a small allowance."""
     monkeypatch.chdir(tmp_path)
     monkeypatch.setattr(large_searches, "MAX_STATES", ALLOWANCE)
@@ -64,8 +51,7 @@ def check(tmp_path, monkeypatch, capsys):
     def checking(words, *objects, lines=SETTING):
         Path("app.yaml").write_text(as_text(*objects))
         Path("clusterproof.yaml").write_text(f"sources: [app.yaml]\nevents: rollout\n{lines}\n")
-        code = main(["check", *words.split(), "--cores", "1", "--json", "out.json"])
-        return Run(code, json.loads(Path("out.json").read_text()), " ".join(capsys.readouterr().out.split()))
+        return run_command("check", *words.split(), "--cores=1", "--json=out.json")
 
     return checking
 
@@ -75,7 +61,7 @@ def test_a_large_search_passes_without_a_proof(check):
     run = check("", LARGE, SMALL)
 
     assert run.code == run.data["exit_code"] == 0
-    assert [run.cell("web", "rollout"), run.cell("cart", "rollout")] == ["simulated", "PROVED"]
+    assert [run.cell("web", "rollout")["shown"], run.cell("cart", "rollout")["shown"]] == ["simulated", "PROVED"]
     assert re.match(r'PROVED \d+ propert\w+, except where the table shows "simulated"', run.screen)
     assert run.screen.endswith("exit code 0: no counterexample was found; 1 result was only simulated")
     assert [each["object"] for each in run.data["properties"]] == ["Deployment/cart"]
@@ -99,7 +85,7 @@ def test_the_allowance_needs_the_setting(check, words, lines, code, word):
     """A higher bound raises the allowance, a lower one ends the search without an answer, and `--strict` fails."""
     run = check(words, LARGE, lines=lines)
 
-    assert (run.code, run.cell("web", "rollout")) == (code, word)
+    assert (run.code, run.cell("web", "rollout")["shown"]) == (code, word)
 
 
 @pytest.mark.slow
@@ -114,7 +100,7 @@ def test_more_pods_get_fewer_states(check, monkeypatch, words, lines, word):
 
     run = check(words, LARGE, SMALL, lines=lines)
 
-    assert (run.code, run.cell("web", "rollout"), run.cell("cart", "rollout")) == (0, word, "PROVED")
+    assert (run.code, run.cell("web", "rollout")["shown"], run.cell("cart", "rollout")["shown"]) == (0, word, "PROVED")
     assert (20 in [each["states"] for each in run.data["explorations"]]) == (word == "simulated")
 
 
@@ -127,7 +113,7 @@ def test_the_setting_passes_nothing_that_no_simulation_plays(check, further):
     """A named action or fault may be the very thing that fails, so its search decides, as without the setting."""
     run = check(f"--bound states={ALLOWANCE}", LARGE, lines=f"{SETTING}\n{further}")
 
-    assert (run.code, run.cell("web", "rollout")) == (3, "UNDETERMINED")
+    assert (run.code, run.cell("web", "rollout")["shown"]) == (3, "UNDETERMINED")
 
 
 @pytest.mark.slow
@@ -137,7 +123,7 @@ def test_a_search_without_simulations_has_no_allowance(check, monkeypatch):
     scaling = f"{SETTING}\nactions: [{{scale: deployment/web, replicas: 3}}]"
 
     assert check("--try-fixes off", workload(), quota({"pods": 2}), lines=scaling).code == 1
-    assert check("", workload(), lines=scaling).cell("web", "rollout") == "PROVED"
+    assert check("", workload(), lines=scaling).cell("web", "rollout")["shown"] == "PROVED"
 
 
 @pytest.mark.slow
@@ -149,7 +135,7 @@ def test_one_proved_search_does_not_prove_a_cell(check, monkeypatch):
 
     run = check("--event worker-lost", LARGE)
 
-    assert (run.code, run.cell("web", "worker-lost")) == (0, "simulated")
+    assert (run.code, run.cell("web", "worker-lost")["shown"]) == (0, "simulated")
     assert run.data["cells"][0]["properties"] == {}
 
 
@@ -171,7 +157,7 @@ def test_what_voids_a_proof_voids_a_simulation(check):
 
     for replicas in (1, 6):
         run = check("", workload(replicas=replicas, pod=mounts("data")), *unenforced)
-        assert (run.code, run.cell("web", "rollout")) == (3, "UNDETERMINED")
+        assert (run.code, run.cell("web", "rollout")["shown"]) == (3, "UNDETERMINED")
         assert "this check does not cover the limit on requests.storage" in run.screen
 
 
@@ -190,7 +176,7 @@ def test_a_simulation_without_an_end_passes_nothing(check, monkeypatch):
 
     run = check("", LARGE)
 
-    assert (run.code, run.cell("web", "rollout")) == (3, "UNDETERMINED")
+    assert (run.code, run.cell("web", "rollout")["shown"]) == (3, "UNDETERMINED")
 
 
 @pytest.mark.slow

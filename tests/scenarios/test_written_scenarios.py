@@ -9,6 +9,7 @@ import sys
 from pathlib import Path
 
 import pytest
+from support.harness.commands import run_command
 from support.kubernetes.builder import (
     HOSTNAME,
     READY,
@@ -26,7 +27,7 @@ from support.kubernetes.builder import (
     webhook,
     workload,
 )
-from support.kubernetes.tight_clusters import command, limits_of, rolling, running, sized, workers
+from support.kubernetes.tight_clusters import limits_of, rolling, running, sized, workers
 
 from clusterproof.checker.inputs.targets.errors import UsageError
 from clusterproof.checker.recovery import large_searches, planning, variants
@@ -38,7 +39,7 @@ from clusterproof.deadlines import Overdue
 from clusterproof.models.kubernetes.manifests import ManifestError
 from clusterproof.testing import explore, system_from
 
-pytestmark = pytest.mark.slow
+pytestmark = [pytest.mark.slow, pytest.mark.usefixtures("in_empty_folder")]
 
 WAITS = init("until nc -z db 80; do sleep 1; done")
 PINNED = {"nodeSelector": {HOSTNAME: "n2"}}
@@ -48,17 +49,12 @@ EXPLORE = "explore --seed 0 --bound seconds=100000 --database none"
 BENCHMARK = Path(__file__).resolve().parents[3] / "shared/reference/an-explorer-that-finds/inputs"
 
 
-@pytest.fixture(autouse=True)
-def _in_an_empty_folder(tmp_path, monkeypatch):
-    monkeypatch.chdir(tmp_path)
-
-
 def result_of(words: str, *objects) -> dict:
     """Run a command, and return its JSON, with the word of each cell under `table`."""
     Path("app.yaml").write_text(as_text(*objects))
     name, *options = words.split()
-    code, text = command(name, "--try-fixes=off", *options, "-f", "app.yaml", "--cores=1", "--json=out.json")
-    assert code in (0, 1, 3), text
+    ran = run_command(name, "--try-fixes=off", *options, "-f", "app.yaml", "--cores=1", "--json=out.json")
+    assert ran.code in (0, 1, 3), ran.said
     found = json.loads(Path("out.json").read_text())
     return found | {"table": {(e["workload"].split("/")[-1], e["event"]): e["shown"] for e in found["cells"]}}
 
@@ -88,7 +84,7 @@ def test_a_drain_that_waits_for_a_client_of_its_own_worker():
         ("db", "upgrade"): "UNDETERMINED",
         ("web", "upgrade"): "REFUTED",
     }
-    assert command("replay", first_trace()[0])[0] == 0
+    assert run_command("replay", first_trace()[0]).code == 0
     assert result_of("check --event upgrade --workload db", *flawed)["table"] == {("db", "upgrade"): "UNDETERMINED"}
     assert {*result_of("check --event upgrade", *client_and_server({}))["table"].values()} == {"PROVED"}
 
@@ -122,7 +118,7 @@ def test_the_placement_after_a_drain_although_no_drain_is_asked():
 
     assert (found["exit_code"], first_trace()[1]["events"]) == (1, ["worker-lost"])
     assert found["scenarios"]["after_a_drain"]
-    assert command("replay", first_trace()[0])[0] == 0
+    assert run_command("replay", first_trace()[0]).code == 0
     assert result_of(words, *workers(4000, 4000, 4000), app(replicas=2, pod=apart()), webhook())["exit_code"] != 1
 
 
@@ -215,12 +211,12 @@ def test_two_rollouts_that_wait_for_each_other():
     }
     assert (trace["events"], trace["why"]["trial"]["effect"]) == (["rollout", "rollout"], Effect.NOT_FOUND.value)
     assert read_trace(Path(file)).summary == trace["summary"]
-    assert command("replay", file)[0] == 0
+    assert run_command("replay", file).code == 0
     assert result_of(f"{words} --examples 1", *under_a_quota(5))["exit_code"] == 1
     assert result_of(f"{EXPLORE} --event rollout --examples 1", *under_a_quota(5))["exit_code"] == 0
     assert result_of("check --event rollout --bound states=300", *under_a_quota(5))["exit_code"] != 1
 
-    assert command("pin", file, "pinned")[0] == 0
+    assert run_command("pin", file, "pinned").code == 0
     names = runpy.run_path(str(next(Path("pinned").resolve().glob("test_*.py"))))
     (test,) = (each for name, each in names.items() if name.startswith("test_"))
     with pytest.raises(AssertionError):

@@ -2,21 +2,20 @@
 
 from __future__ import annotations
 
-import io
 import json
 import re
 import shlex
 from collections.abc import Mapping, Sequence
-from contextlib import AbstractContextManager, chdir, redirect_stderr, redirect_stdout
+from contextlib import AbstractContextManager, chdir
 from pathlib import Path
 from tempfile import TemporaryDirectory
 from typing import Any
 from unittest.mock import patch
 
 from attrs import frozen
+from support.harness.commands import run_command
 from support.kubernetes.builder import Object, as_text
 
-from clusterproof.checker.cli import main
 from clusterproof.checker.drill.run import DrillPlan
 
 
@@ -95,14 +94,13 @@ def drill(
     files: further files, which the options name.
     """
     words = [*(f"--event={each}" for each in events.split()), *["--nodes=nodes"] * bool(nodes), *shlex.split(options)]
-    out, err = io.StringIO(), io.StringIO()
-    with TemporaryDirectory() as folder, chdir(folder), redirect_stdout(out), redirect_stderr(err):
+    with TemporaryDirectory() as folder, chdir(folder):
         Path(file).parent.mkdir(parents=True, exist_ok=True)
         for name, text in {file: as_text(*objects), "nodes": as_text(*nodes), **files}.items():
             Path(name).write_text(text)
-        code = main(["drill", "-f", file, "--cores=1", "--placements=0", "--json=drill.json", *words])
+        ran = run_command("drill", "-f", file, "--cores=1", "--placements=0", "--json=drill.json", *words)
         written = {path.as_posix(): path.read_text() for path in Path().rglob("*") if path.is_file()}
-    return Drill(code, out.getvalue(), err.getvalue(), written)
+    return Drill(ran.code, ran.out, ran.err, written)
 
 
 def drill_cells(events: str, *objects: Object | str, **more: Any) -> Drill:

@@ -10,8 +10,7 @@ from typing import Any
 
 from asn1crypto import pem, x509
 from attrs import frozen
-
-from clusterproof.checker.cli import main
+from support.harness.commands import Ran, run_command
 
 Object = dict[str, Any]
 
@@ -160,9 +159,14 @@ def tls(name: str, host: str, ends_ago: int) -> list[Object]:
 
 @frozen
 class Drilled:
-    """The JSON of a drill."""
+    """Reads the JSON of a drill."""
 
-    data: Object
+    ran: Ran
+
+    @property
+    def data(self) -> Object:
+        """The JSON."""
+        return self.ran.data
 
     def row(self, name: str) -> Object:
         """Return the row of a Service."""
@@ -189,5 +193,4 @@ def drill(folder: Path, objects: list[Object], *words: str) -> Drilled:
 
 def drill_with(folder: Path, *words: str) -> Drilled:
     """Drill with these arguments, without random placements."""
-    main(["drill", *words, "--cores=1", "--placements=0", f"--json={folder / 'out.json'}"])
-    return Drilled(json.loads((folder / "out.json").read_text()))
+    return Drilled(run_command("drill", *words, "--cores=1", "--placements=0", f"--json={folder / 'out.json'}"))

@@ -5,18 +5,14 @@ Sizes are CPU in millicores, unless an argument says otherwise.
 
 from __future__ import annotations
 
-import io
-import json
 from collections.abc import Iterator, Sequence
-from contextlib import redirect_stderr, redirect_stdout
 from pathlib import Path
 from typing import Any
 
 from attrs import frozen
+from support.harness.commands import run_command
 from support.kubernetes import builder, dumps
 from support.kubernetes.builder import HOSTNAME, ZONE, Fields, Object, as_text, with_metadata
-
-from clusterproof.checker.cli import main
 
 MAX_STATES = 6_000
 PENDING = ""
@@ -159,18 +155,11 @@ class Asked:
         result = folder / "result.json"
         words = ["check", *self.written_to(folder), "--event", self.event, *options]
         bounds = f"--bound=states={max_states}", "--bound=seconds=1000000"
-        code, text = command(*words, *bounds, "--cores=1", "--try-fixes=off", f"--json={result}")
-        assert code in (0, 1, 3), text
-        cells = {each["workload"]: each for each in json.loads(result.read_text())["cells"]}
-        assert all(each["verdict"] != "ERROR" for each in cells.values()), text
+        ran = run_command(*words, *bounds, "--cores=1", "--try-fixes=off", f"--json={result}")
+        assert ran.code in (0, 1, 3)
+        cells = {each["workload"]: each for each in ran.data["cells"]}
+        assert all(each["verdict"] != "ERROR" for each in cells.values())
         return cells
-
-
-def command(*words: str) -> tuple[int, str]:
-    """Return the exit code of a command, and what it prints."""
-    text = io.StringIO()
-    with redirect_stdout(text), redirect_stderr(text):
-        return main(words), text.getvalue()
 
 
 def limits_of(cell: Object) -> set[str]:

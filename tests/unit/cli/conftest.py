@@ -7,9 +7,7 @@ from collections.abc import Callable, Iterator
 from pathlib import Path
 
 import pytest
-from attrs import frozen
-
-from clusterproof.checker.cli import main
+from support.harness.commands import Ran, run_command
 
 BRIDGE = '''
 """A bridge for one car at a time, and what can be said of it."""
@@ -96,15 +94,6 @@ def raises():
 '''
 
 
-@frozen
-class Ran:
-    """What a command printed, and its exit code."""
-
-    code: int
-    out: str
-    err: str
-
-
 @pytest.fixture
 def here(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> Iterator[Path]:
     """Change to an empty directory and return it; modules that the test imports from it are removed afterwards."""
@@ -126,12 +115,8 @@ def bridge(here: Path) -> Path:
 
 
 @pytest.fixture
-def command(here: Path, capsys: pytest.CaptureFixture[str]) -> Callable[..., Ran]:
-    """Return a function that runs the command with these words."""
-
-    def run(*words: str) -> Ran:
-        code = main(words)
-        captured = capsys.readouterr()
-        return Ran(code, captured.out, captured.err)
-
-    return run
+def command(
+    here: Path,
+) -> Callable[..., Ran]:
+    """Return `run_command`, in an empty directory."""
+    return run_command

@@ -9,6 +9,7 @@ from typing import Any
 import pytest
 from hypothesis import HealthCheck, given, settings
 from hypothesis import strategies as st
+from support.harness.commands import run_command
 from support.harness.effort import scaled
 from support.strategies import mutations
 
@@ -69,10 +70,10 @@ def test_mutated_check_files_are_read_or_refused(here, capsys, number, edits, te
 def traces(tmp_path_factory: pytest.TempPathFactory) -> list[Any]:
     """Return the traces of two small checks: a deadlock and a starving philosopher, and a machine that fails."""
     directory = tmp_path_factory.mktemp("traces")
-    main(["check", "philosophers", "--set", "n=3", "--out", str(directory)])
+    run_command("check", "philosophers", "--set", "n=3", "--out", str(directory))
     faults = ("--fault", "stop-control-plane=0", "--fault", "crash-container=0", "--fault", "crash-node=1")
     words = ("--property", "entry-point-reachable", "--slicing", "off", "--bound", "depth=1")
-    main(["check", *faults, *words, "--out", str(directory)])
+    run_command("check", *faults, *words, "--out", str(directory))
     found = [json.loads(path.read_text(encoding="utf-8")) for path in sorted(directory.glob("*.json"))]
     assert len(found) >= 2
     return found

@@ -2,10 +2,10 @@
 
 from __future__ import annotations
 
-import json
 from unittest.mock import Mock
 
 import pytest
+from support.harness.commands import run_command
 from support.kubernetes import drills
 from support.kubernetes.builder import NO_PROBE, app, as_text, autoscaler, requests
 
@@ -27,13 +27,16 @@ ONE_POD = app("web", NGINX)
 
 
 @pytest.fixture
-def report(tmp_path, capsys):
+def report(
+    tmp_path,
+):
     """Return a function that drills manifests, and gives the JSON."""
 
     def run(text, *options):
         (tmp_path / "web.yaml").write_text(text)
-        main(["drill", "-f", str(tmp_path / "web.yaml"), "--cores", "1", "--placements", "0", "--json", "-", *options])
-        return json.loads(capsys.readouterr().out)
+        return run_command(
+            "drill", "-f", str(tmp_path / "web.yaml"), "--cores=1", "--placements=0", "--json=-", *options
+        ).data
 
     return run
 

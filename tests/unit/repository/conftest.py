@@ -11,8 +11,7 @@ from pathlib import Path
 
 import pytest
 from attrs import define
-
-from clusterproof.checker.cli import main
+from support.harness.commands import run_command
 
 
 @pytest.fixture(autouse=True)
@@ -73,21 +72,6 @@ def server(tmp_path: Path) -> Iterator[Server]:
 
 
 @pytest.fixture
-def run(capsys):
-    """Return a function that runs a command, and gives its exit code and all that it prints on one line."""
-
-    def command(*words):
-        code = main([*words])
-        return code, " ".join(" ".join(capsys.readouterr()).split())
-
-    return command
-
-
-@pytest.fixture
-def drill(run):
-    """Return a function like `run` that drills one event."""
-
-    def command(*words, event="rollout"):
-        return run("drill", *words, "--event", event, "--cores", "1")
-
-    return command
+def drill():
+    """Return a function that drills one event."""
+    return lambda *words, event="rollout": run_command("drill", *words, "--event", event, "--cores", "1")

@@ -114,13 +114,13 @@ def test_a_comparison_downloads_once(server, drill, monkeypatch):
     write(releases(server, "http", folder="old") | releases(server, "http", folder="new"))
     Path("new/all.yaml").write_text(Path("new/all.yaml").read_text().replace("main:1", "main:2"))
     words = ("-f", "new", "--from", "old", "--fetch", "--fail-on", "breakage", "--placements", "0")
-    code, text = drill(*words, event="change")
-    assert (code, "error[download-failed]" in text, "404" in text) == (3, True, True)
+    ran = drill(*words, event="change")
+    assert (ran.code, "error[download-failed]" in ran.said, "404" in ran.said) == (3, True, True)
 
     publish(server, "1.0.0")
     server.requests.clear()
     shared = drill(*words, event="change")
-    assert (shared[0], server.requests) == (0, ["/index.yaml", "/db-1.0.0.tgz"])
+    assert (shared.code, server.requests) == (0, ["/index.yaml", "/db-1.0.0.tgz"])
 
     monkeypatch.setattr(Memo, "once", lambda _memo, _key, compute: compute())
     assert drill(*words, event="change") == shared
@@ -142,7 +142,7 @@ def test_a_private_repository_gets_the_login_of_its_url(server, drill):
     publish(server, "1.0.0")
     server.authorization = "Basic YTpi"  # a:b
     write(releases(server, "http", "1.x"))
-    assert "401" in drill("-f", ".", "--fetch")[1]
+    assert "401" in drill("-f", ".", "--fetch").said
 
     login = ["helm", "repo", "add", "ours", f"{server.url}/", "--username=a", "--password=b"]
     subprocess.run(login, check=True, capture_output=True)

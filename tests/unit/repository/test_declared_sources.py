@@ -21,8 +21,8 @@ def pods(drill, tmp_path):
 
     def run(*words):
         result = tmp_path / "result.json"
-        code, text = drill(*words, "--json", str(result))
-        assert code != 2, text
+        ran = drill(*words, "--json", str(result))
+        assert ran.code != 2, ran.said
         return {row["name"].removeprefix("Service/"): row["pods"] for row in json.loads(result.read_text())["services"]}
 
     return run
@@ -36,7 +36,7 @@ def test_the_file_replaces_every_guess(drill, pods, monkeypatch):
 
     for words in ((), ("-f", "."), (".",), (OWN,), ("-f", OWN), (OWN, "-f", ".")):
         assert pods(*words) == {"web": 2}
-    assert "are a guess" not in drill()[1]
+    assert "are a guess" not in drill().said
     monkeypatch.chdir("k8s")
     assert pods() == {"web": 2}
 
@@ -55,8 +55,8 @@ environments:
 
     assert pods() == {"db": 1, "web": 1}
     assert pods("--environment", "prod") == {"db": 1, "live/web": 3}
-    assert [drill(*words, event="container-crash")[0] for words in ((), ("--environment", "production"))] == [0, 1]
-    assert "there is no environment 'qa'" in drill("--environment", "qa")[1]
+    assert [drill(*words, event="container-crash").code for words in ((), ("--environment", "production"))] == [0, 1]
+    assert "there is no environment 'qa'" in drill("--environment", "qa").said
 
 
 @pytest.mark.slow
@@ -87,14 +87,14 @@ def test_what_argo_deploys_can_be_excluded(drill, pods):
     write({OWN: "sources: [root]\nexclude: [Application/b, root/bad.*]"})
 
     assert pods() == {"a": 1}
-    assert "chart root/chart: is below a folder of plain files" in drill("-v")[1]
+    assert "chart root/chart: is below a folder of plain files" in drill("-v").said
 
 
 def test_a_pattern_that_excludes_nothing_is_named(drill):
     """Patterns that overlap, and a path of another environment, are not."""
     write({"k8s/a.yaml": workload("a"), "k8s/b.yaml": workload("b"), "staging/c.yaml": workload("c")})
     write({OWN: "sources: [k8s]\nexclude: [k8s/b.*, '*/b.yaml', staging/c.yaml, deployment/a]"})
-    text = drill("-v")[1]
+    text = drill("-v").said
 
     assert text.count("matches nothing") == 1
     assert f"{OWN}:2: exclude: deployment/a matches nothing" in text
@@ -104,9 +104,9 @@ def test_a_pattern_that_excludes_nothing_is_named(drill):
 def test_the_file_is_never_a_manifest(drill, key):
     """The key of a manifest is refused like any other, instead of drilling the built-in example."""
     write({"k8s/a.yaml": workload("a"), OWN: f"sources: [k8s]\n{key}: a"})
-    code, text = drill()
+    ran = drill()
 
-    assert (code, f"{OWN}:2: {key}: a check file has no such key" in text) == (2, True)
+    assert (ran.code, f"{OWN}:2: {key}: a check file has no such key" in ran.said) == (2, True)
 
 
 @pytest.mark.slow
@@ -114,15 +114,15 @@ def test_a_command_needs_consent(drill, pods):
     """Without the option, the command is printed and the run fails, whatever a key says."""
     text = "sources:\n- web.yaml\n- command: touch ran; sed s/NAME/cart/ cart.in\n"
     write({OWN: text, "web.yaml": workload("web", 2), "cart.in": workload("NAME", 3)})
-    code, said = drill()
+    ran = drill()
 
-    assert (code, Path("ran").exists()) == (3, False)
-    assert "[not-read]: A declared source could not be read: clusterproof.yaml:3: command `touch ran; sed" in said
-    assert "add --run-commands" in said
+    assert (ran.code, Path("ran").exists()) == (3, False)
+    assert "[not-read]: A declared source could not be read: clusterproof.yaml:3: command `touch ran; sed" in ran.said
+    assert "add --run-commands" in ran.said
     assert pods("--run-commands") == {"web": 2, "cart": 3}
     for key in ("run_commands", "run-commands", "fetch"):
         write({OWN: f"{text}{key}: true"})
-        assert "has no such key" in drill()[1]
+        assert "has no such key" in drill().said
 
 
 @pytest.mark.parametrize(
@@ -140,9 +140,9 @@ def test_a_command_that_fails(drill, monkeypatch, command, says):
     """Its error or the exceeded limit is shown."""
     monkeypatch.setattr(declared, "COMMAND_LIMITS", Limits(seconds=1, output_bytes=2**20))
     write({OWN: f"sources:\n- command: {command}"})
-    code, text = drill("--run-commands")
+    ran = drill("--run-commands")
 
-    assert (code, says in text) == (2, True), text
+    assert (ran.code, says in ran.said) == (2, True), ran.said
 
 
 @pytest.mark.parametrize(
@@ -170,9 +170,9 @@ def test_no_path_leaves_the_repository(drill, text):
     write({"../outside/a.yaml": workload("marker"), ".git/config": workload("marker"), "web.yaml": workload("web")})
     Path("link").symlink_to("../outside")
     write({OWN: text})
-    code, said = drill(OWN)
+    ran = drill(OWN)
 
-    assert (code, "outside of the repository" in said, "marker" in said) == (2, True, False), said
+    assert (ran.code, "outside of the repository" in ran.said, "marker" in ran.said) == (2, True, False), ran.said
 
 
 def test_the_file_itself_is_no_link_to_the_outside(drill):
@@ -180,7 +180,7 @@ def test_the_file_itself_is_no_link_to_the_outside(drill):
     write({"../outside.yaml": "marker: 1", ".git/config": ""})
     Path(OWN).symlink_to("../outside.yaml")
 
-    assert "outside of the repository" in drill()[1]
+    assert "outside of the repository" in drill().said
 
 
 @pytest.mark.parametrize(
@@ -199,18 +199,18 @@ def test_the_file_itself_is_no_link_to_the_outside(drill):
 def test_mistakes_have_a_line(drill, text, says):
     """A mistake in the file is one line, and never the built-in example."""
     write({OWN: text, "web.yaml": workload("web"), "values.yaml": "a: 1"})
-    code, said = drill()
+    ran = drill()
 
-    assert (code, says in said) == (2, True), said
+    assert (ran.code, says in ran.said) == (2, True), ran.said
 
 
 @pytest.mark.slow
 def test_a_file_with_only_answers(drill):
     """The folder is then still searched, and the answers count."""
     write({OWN: "accept: any<=for good", "k8s/web.yaml": workload("web")})
-    code, text = drill(event="container-crash")
+    ran = drill(event="container-crash")
 
-    assert (code, "that you deploy are a guess: k8s" in text) == (0, True)
+    assert (ran.code, "that you deploy are a guess: k8s" in ran.said) == (0, True)
 
 
 @pytest.mark.slow
@@ -218,17 +218,17 @@ def test_the_example_is_named_if_the_file_is_missing(drill):
     """A repository that has lost its file must not seem to pass."""
     write({".git/config": ""})
 
-    assert "of the built-in example" in drill("--placements", "0")[1]
+    assert "of the built-in example" in drill("--placements", "0").said
 
 
 def test_kinds_are_relative_to_the_file(drill):
     """The file of kinds is found beside the check file, and still in the working folder."""
     write({"sub/a.yaml": "manifests: web.yaml\ndrill: {kinds: kinds.yaml}", "sub/web.yaml": workload("web", 2)})
     write({"sub/kinds.yaml": "[wrong"})
-    assert "sub/kinds.yaml:" in drill("sub/a.yaml")[1]
+    assert "sub/kinds.yaml:" in drill("sub/a.yaml").said
 
     Path("sub/kinds.yaml").rename("kinds.yaml")
-    assert drill("sub/a.yaml")[1].startswith("clusterproof: kinds.yaml:")
+    assert drill("sub/a.yaml").said.startswith("clusterproof: kinds.yaml:")
 
 
 @pytest.mark.slow
@@ -259,7 +259,7 @@ def test_the_diff_of_a_chart_points_to_where_its_values_take_effect(drill, keys,
     write(chart("shop") | {"shop/values.yaml": "web: {replicas: 1}", "prod.yaml": "b: 1"})
     write({"clusterproof.yaml": f"sources: [{{chart: shop, {keys}}}]"})
 
-    assert f"--> {place} (Helm values)" in drill("--twice=all", event="container-crash")[1]
+    assert f"--> {place} (Helm values)" in drill("--twice=all", event="container-crash").said
 
 
 @pytest.mark.slow
@@ -269,7 +269,7 @@ def test_an_application_that_renders_to_nothing_is_named(drill, pattern, is_empt
     write({"all.yaml": workload("web") + argo("books", "apps/books", directory={"include": pattern})})
     write({"clusterproof.yaml": "sources: all.yaml", "apps/books/blue.out.yaml": workload("blue")})
 
-    text = drill()[1]
+    text = drill().said
 
     assert ("Read 1 workload" in text) == ("Application books renders to nothing" in text) == is_empty
-    assert ("books read, but it gives no objects" in drill("--list-units")[1]) == is_empty
+    assert ("books read, but it gives no objects" in drill("--list-units").said) == is_empty

@@ -24,46 +24,50 @@ def test_what_is_not_drilled_is_counted(drill):
     """The first lines and the JSON count what is missing, no outage is unqualified, and only --strict fails."""
     operated = custom("k8s.keycloak.org/v2alpha1", "Keycloak", "login") + custom("example.org/v1", "Widget", "a")
     write({"web.yaml": workload("web", 2), "more.yaml": REMOTE + operated})
-    code, text = drill("-f", ".", "--json", "../out.json")
+    ran = drill("-f", ".", "--json", "../out.json")
     coverage = json.loads(Path("../out.json").read_text())["coverage"]
 
-    assert "; skipped 1 HelmRelease not downloaded (--fetch); 1 Keycloak" in text
-    assert "Not simulated: Widget." in text
-    assert "no outage in what was drilled" in text
+    assert "; skipped 1 HelmRelease not downloaded (--fetch); 1 Keycloak" in ran.said
+    assert "Not simulated: Widget." in ran.said
+    assert "no outage in what was drilled" in ran.said
     assert [(each["name"], each["reason"]) for each in coverage["not_drilled"]] == [
         ("db", "remote"),
         ("login", "operator"),
     ]
-    assert (code, drill(".", "--strict")[0], coverage["complete"]) == (0, 3, False)
+    assert (ran.code, drill(".", "--strict").code, coverage["complete"]) == (0, 3, False)
 
 
 @pytest.mark.slow
 def test_a_complete_drill(drill):
     """If everything is drilled, the answer comes first and --strict passes."""
     write({"web.yaml": workload("web", 2)})
-    code, text = drill("-f", ".", "--strict")
+    ran = drill("-f", ".", "--strict")
 
-    assert (code, "Simulated 1 event: no outage." in text) == (0, True)
+    assert (ran.code, "Simulated 1 event: no outage." in ran.said) == (0, True)
 
 
 @pytest.mark.slow
 def test_a_refused_object(drill):
     """The rest is drilled, and the exit code is 2 only if the object is deployed."""
     write({"k8s/web.yaml": workload("web", 2), "tests/bad.yaml": workload("bad", -1)})
-    assert drill("-f", ".")[0] == 0
+    assert drill("-f", ".").code == 0
 
     write({"k8s/bad.yaml": workload("bad", -1)})
-    code, text = drill("-f", ".")
-    assert (code, "error[refused]: k8s/bad.yaml:6: spec.replicas: " in text, "skipped 1" in text) == (2, True, True)
+    ran = drill("-f", ".")
+    assert (ran.code, "error[refused]: k8s/bad.yaml:6: spec.replicas: " in ran.said, "skipped 1" in ran.said) == (
+        2,
+        True,
+        True,
+    )
 
 
 @pytest.mark.slow
 def test_an_event_that_cannot_happen(drill):
     """A drill in which no event can happen does not pass."""
     write({"web.yaml": workload("web", 2)})
-    code, text = drill("-f", ".", "--workers", "3", "--zones", "1", event="zone-lost")
+    ran = drill("-f", ".", "--workers", "3", "--zones", "1", event="zone-lost")
 
-    assert (code, "Nothing was simulated, because this cannot happen here: zone-lost." in text) == (2, True)
+    assert (ran.code, "Nothing was simulated, because this cannot happen here: zone-lost." in ran.said) == (2, True)
 
 
 def test_a_service_that_never_answers_fails_with_any_event(drill):
@@ -71,7 +75,7 @@ def test_a_service_that_never_answers_fails_with_any_event(drill):
     never = workload("web").replace("      containers:", "      nodeName: gone\n      containers:")
     write({"web.yaml": never.replace("port: 8080\n---", "port: nothing\n---")})
 
-    assert drill("-f", ".", event="container-crash")[0] == 1
+    assert drill("-f", ".", event="container-crash").code == 1
 
 
 @pytest.mark.slow
@@ -81,7 +85,7 @@ def test_a_missing_key_stops_a_workload(drill):
     settings = "{apiVersion: v1, kind: ConfigMap, metadata: {name: a}, data: {c: d}}"
     write({"web.yaml": workload("web", 2).replace("        readinessProbe:", variable), "settings.yaml": settings})
 
-    assert drill("-f", ".")[0] == 1
+    assert drill("-f", ".").code == 1
 
 
 @pytest.mark.slow
@@ -89,11 +93,12 @@ def test_environments_are_named(drill):
     """The report says which environment it is about, the units can be listed, and a wrong name is refused."""
     write({f"k8s/{name}/web.yaml": workload("web", 2) for name in ("dev", "prod")})
 
-    assert "Environment: prod. Others, guessed from file names: dev (--environment NAME)." in drill("-f", ".")[1]
-    assert drill("-f", ".", "--list-units", "--environment", "dev")[1].startswith(
+    assert "Environment: prod. Others, guessed from file names: dev (--environment NAME)." in drill("-f", ".").said
+    assert drill("-f", ".", "--list-units", "--environment", "dev").said.startswith(
         "files k8s/dev read files k8s/prod not read: it seems to belong to another environment"
     )
-    assert drill("-f", ".", "--environment", "prdo") == (
+    misspelt = drill("-f", ".", "--environment", "prdo")
+    assert (misspelt.code, misspelt.said) == (
         2,
         "clusterproof: --environment: there is no environment 'prdo'; did you mean prod?",
     )
@@ -105,9 +110,9 @@ def test_a_missing_program(drill, monkeypatch):
     write({**chart("chart"), "web.yaml": workload("web", 2), "all.clusterproof.yaml": "manifests: .\n"})
     monkeypatch.setenv("PATH", "")
 
-    assert "skipped 1 chart because helm is not installed (see https:" in drill(".")[1]
-    assert "1 chart because `manifests` starts no program" in drill("all.clusterproof.yaml")[1]
-    assert "there is nothing to drill: chart/Chart.yaml:1: chart chart: helm is not installed" in drill("chart")[1]
+    assert "skipped 1 chart because helm is not installed (see https:" in drill(".").said
+    assert "1 chart because `manifests` starts no program" in drill("all.clusterproof.yaml").said
+    assert "there is nothing to drill: chart/Chart.yaml:1: chart chart: helm is not installed" in drill("chart").said
 
 
 @pytest.mark.slow
@@ -115,10 +120,10 @@ def test_a_missing_program(drill, monkeypatch):
 def test_a_change_of_a_chart_names_its_key(drill):
     """The report names the key of the values and the line of the template."""
     write(chart("."))
-    _, text = drill("-f", ".", event="container-crash")
+    text = drill("-f", ".", event="container-crash").said
 
     assert "--> values.yaml:3 (web.replicas)" in text
-    assert "there is no chart here" in drill("-f", "values.yaml", "--values", "values.yaml")[1]
+    assert "there is no chart here" in drill("-f", "values.yaml", "--values", "values.yaml").said
 
 
 @pytest.mark.slow
@@ -150,7 +155,7 @@ def test_a_trace_of_a_chart_is_rendered_again(monkeypatch, capsys):
 def test_written_fixes_are_built_and_drilled(drill, overlay, says):
     """A fix is said to work only if it does in the user's kustomization, which stays as it is."""
     write({**BASE, "prod/kustomization.yaml": f"resources: [../base]\n{overlay}"})
-    _, text = drill("-f", ".", "--twice", "all", "--write-fixes", "prod/fixes", event="container-crash")
+    text = drill("-f", ".", "--twice", "all", "--write-fixes", "prod/fixes", event="container-crash").said
 
     assert "add this to prod/kustomization.yaml: components: [fixes]" in text
     assert text.endswith(says)
@@ -164,7 +169,7 @@ def test_each_kustomization_gets_its_own_fixes(drill):
     write(
         {**BASE, "a/kustomization.yaml": "resources: [../base]\nnamePrefix: a-\n", "plain/cart.yaml": workload("cart")}
     )
-    _, text = drill("-f", ".", "--twice", "all", "--write-fixes", "fixes", event="container-crash")
+    text = drill("-f", ".", "--twice", "all", "--write-fixes", "fixes", event="container-crash").said
 
     assert sorted(each.name for each in Path("fixes").iterdir()) == ["for-a", "for-other-manifests"]
     assert text.endswith("all changes work.")
@@ -176,13 +181,13 @@ def test_the_fixes_of_a_chart_are_values(drill):
     """The report shows them, and each release gets a file, which is tried with helm."""
     releases = "sources: [{chart: shop, namespace: a, values: a.yaml}, {chart: shop, namespace: b, release: b}]"
     write({**chart("shop"), "a.yaml": "web: {replicas: 1}", "clusterproof.yaml": releases})
-    _, text = drill("--twice", "all", "--write-fixes", "fixes", event="container-crash")
+    text = drill("--twice", "all", "--write-fixes", "fixes", event="container-crash").said
 
     assert "web: {replicas: 2}" in text
     assert "merge fixes/for-shop/fixed-values.yaml into the values in a.yaml" in text
     assert [each.read_text() for each in Path("fixes").glob("*/*")] == ["web:\n  replicas: 2\n"] * 2
     assert text.endswith("Built with helm and drilled again: all changes work.")
-    assert "fixed-values.yaml exists" in drill("--write-fixes", "fixes")[1]
+    assert "fixed-values.yaml exists" in drill("--write-fixes", "fixes").said
 
 
 @pytest.mark.slow
@@ -192,7 +197,7 @@ def test_a_fix_that_no_value_makes(drill, replicas):
     """If the template has a constant or computes the field, its line is named, and nothing is written."""
     write({**chart("."), "templates/web.yaml": workload("{{ .Chart.Name }}", replicas)})
     write({"values.yaml": "web: {replicas: 3}"})
-    _, text = drill("-f", ".", "--twice", "all", "--write-fixes", "fixes", event="container-crash")
+    text = drill("-f", ".", "--twice", "all", "--write-fixes", "fixes", event="container-crash").said
 
     assert "by hand (templates/web.yaml:6), because no value of the chart was found for it" in text
     assert not Path("fixes").exists()

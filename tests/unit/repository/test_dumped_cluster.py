@@ -6,6 +6,7 @@ import json
 from pathlib import Path
 
 import pytest
+from support.harness.commands import run_command
 from support.kubernetes.builder import as_text
 from support.kubernetes.tight_clusters import running, worker, workers
 from unit.repository.repositories import deployed, read, replicas, workload, write
@@ -37,14 +38,14 @@ def test_no_namespace_is_dropped(layout):
 
 @pytest.mark.slow
 @pytest.mark.parametrize("has_check_file", [False, True])
-def test_the_commands_read_all_namespaces(run, has_check_file):
+def test_the_commands_read_all_namespaces(has_check_file):
     """Both commands see each workload, also through the file that `init` writes."""
     write(dump(namespaces=NAMESPACES[:4]))
     if has_check_file:
-        assert run("init")[0] == 0
+        assert run_command("init").code == 0
 
     for command in ("check", "drill"):
-        run(command, "-f", ".", "--event=control-plane-away", "--cores=1", f"--json=../{command}.json")
+        run_command(command, "-f", ".", "--event=control-plane-away", "--cores=1", f"--json=../{command}.json")
 
     assert len(json.loads(Path("../check.json").read_text())["cells"]) == 4
     assert json.loads(Path("../drill.json").read_text())["coverage"]["drilled"] == 4

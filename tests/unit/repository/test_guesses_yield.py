@@ -7,6 +7,7 @@ from pathlib import Path
 
 import pytest
 import yaml
+from support.harness.commands import run_command
 from support.kubernetes.builder import app, as_text, budget, init, mounts, quota, thing, webhook, with_metadata
 from unit.repository.repositories import chart, needs_helm, read, replicas, write
 
@@ -55,12 +56,12 @@ def _with_volume(name, **volume):
 
 
 @pytest.fixture
-def check(run):
+def check():
     """Return a function that checks the current folder, and gives the exit code and whether a proof has a limit."""
 
     def command(*words, event="container-crash"):
-        code, text = run("check", "-f.", "--event", event, "--cores=1", "--try-fixes=off", *words)
-        return code, "PROVED, but" in text
+        ran = run_command("check", "-f.", "--event", event, "--cores=1", "--try-fixes=off", *words)
+        return ran.code, "PROVED, but" in ran.said
 
     return command
 
@@ -74,11 +75,14 @@ def test_typed_values_replace_the_guessed_file(settings, count):
 
 
 @pytest.mark.parametrize("command", ["check", "drill"])
-def test_a_needed_guess_comes_first(run, command):
+def test_a_needed_guess_comes_first(command):
     """A chart that does not render with the typed values gets the guessed file, and the report begins with that."""
     write(PRODUCTION | {"a/templates/key.yaml": "# {{ required `set it` .Values.key }}"})
 
-    assert "values-production.yaml" in run(command, "-fa", "--values=mine.yaml", "--event=rollout", "--cores=1")[1][:60]
+    assert (
+        "values-production.yaml"
+        in run_command(command, "-fa", "--values=mine.yaml", "--event=rollout", "--cores=1").said[:60]
+    )
 
 
 @pytest.mark.parametrize(
@@ -107,7 +111,7 @@ def test_plain_files_follow_what_they_name(more, name):
 
 
 @pytest.mark.parametrize(("size", "code"), [("1Gi", 0), ("1Mi", 1)])
-def test_a_made_up_namespace_refutes_nothing(run, check, size, code):
+def test_a_made_up_namespace_refutes_nothing(check, size, code):
     """A reserved volume only limits the proof, also after `init`, and one that is too small still fails."""
     write(
         _chart("web", _with_volume("web"), SAME_NAME)
@@ -115,7 +119,7 @@ def test_a_made_up_namespace_refutes_nothing(run, check, size, code):
     )
 
     assert check() == (code, True)
-    run("init")
+    run_command("init")
     assert [each["made_up_namespace"] for each in yaml.safe_load(Path("clusterproof.yaml").read_text())["sources"]] == [
         "db",
         "web",
@@ -139,7 +143,7 @@ def test_an_affinity_crosses_a_made_up_namespace(check, key, answer):
 
 
 @pytest.mark.parametrize(("key", "is_certain"), [("made_up_namespace", False), ("namespace", True)])
-def test_a_policy_may_admit_the_real_namespace(run, key, is_certain):
+def test_a_policy_may_admit_the_real_namespace(key, is_certain):
     """The block is certain only in a namespace that the user has named."""
     spec = {"podSelector": {}, "ingress": [{"from": [{"podSelector": {}}]}]}
     _declare(
@@ -147,7 +151,7 @@ def test_a_policy_may_admit_the_real_namespace(run, key, is_certain):
     )
     with Path("clusterproof.yaml").open("a") as file:
         file.write("\nneeds: {Deployment/web/web: {Service/default/db: requests}}")
-    _, text = run("drill", "--event=rollout", "--cores=1", "-v")
+    text = run_command("drill", "--event=rollout", "--cores=1", "-v").said
 
     assert ("[blocked-dependency]" in text, "question[blocked-dependency]" in text) == (True, not is_certain)
 
@@ -181,24 +185,24 @@ def test_an_old_trace_keeps_its_namespaces():
     assert {each.namespace for each in request.rendered["."].resources} == {"web", "db"}
 
 
-def test_init_drops_no_environment(run):
+def test_init_drops_no_environment():
     """A change of a dropped one would count as not read."""
     names = {"production", "dev", "qa", "sandbox", "staging"}
     write({f"envs/{name}/web.yaml": _text(app()) for name in names})
-    run("init")
+    run_command("init")
 
     assert yaml.safe_load(Path("clusterproof.yaml").read_text())["environments"].keys() == names
 
 
 @pytest.mark.parametrize(("key", "has_limit"), [("made_up_namespace", True), ("namespace", False)])
-def test_a_lost_budget_limits_a_proof_without_events(run, key, has_limit):
+def test_a_lost_budget_limits_a_proof_without_events(key, has_limit):
     """It would block the drain."""
     _declare(key, app(replicas=1), budget(minAvailable=1))
     question = "--drain=kind-worker", "--property=drain-is-not-blocked", "--fault=stop-control-plane=0"
 
-    code, text = run("check", "-f.", "--cores=1", *question)
+    ran = run_command("check", "-f.", "--cores=1", *question)
 
-    assert (code, "drain-is-not-blocked, but" in text) == (0, has_limit), text
+    assert (ran.code, "drain-is-not-blocked, but" in ran.said) == (0, has_limit), ran.said
 
 
 def _limited(files):

@@ -8,6 +8,7 @@ from pathlib import Path
 
 import pytest
 import yaml
+from support.harness.commands import run_command
 from unit.repository.repositories import ARGO, argo, chart, custom, needs_helm, workload, write
 
 from clusterproof.checker.cli import main
@@ -19,10 +20,22 @@ SIDE = {"k8s/web.yaml": workload("web", 2), "k8s/db/db.yaml": workload("db"), "k
 SIDE |= {"k8s/db/c.yaml": workload("c"), "tools/load/load.yaml": workload("load"), "tests/a.yaml": workload("a")}
 
 
-def written(files, *words):
-    """Run the command in a folder with some files, and return what it has written besides the usual `drill`."""
+def init(files, *words):
+    """Run the command in a folder with some files, and return its screen."""
     write(files)
-    assert main(["init", *words]) == 0
+    ran = run_command("init", *words)
+    assert ran.code == 0
+    return ran.out
+
+
+def written(files, *words):
+    """Run the command in a folder with some files, and return its settings."""
+    init(files, *words)
+    return own_settings()
+
+
+def own_settings():
+    """Return what the command has written besides the usual keys."""
     found = yaml.safe_load(OWN.read_text())
     assert found.pop("drill") == {"fail_on": "breakage"}
     assert found.pop("events") == "all"
@@ -36,7 +49,7 @@ def test_doubtful_units_are_commented_out(drill):
     assert written(SIDE) == {"sources": [{"path": "k8s/"}]}
     assert "# - path: tools/load/load.yaml" in OWN.read_text()
     assert "# Left out, because it seems to be a test or an example.\n  # - path: tests/a.yaml" in OWN.read_text()
-    assert "Read 4" in drill()[1]
+    assert "Read 4" in drill().said
 
 
 @pytest.mark.slow
@@ -47,7 +60,7 @@ def test_every_example_in_the_comments_is_valid(drill):
     answers = [each.removeprefix("# ") for each in f"scope:{answers}".splitlines() if not each.endswith(".")]
     OWN.write_text(text + "\n".join(answers))
 
-    assert drill("--placements", "0")[0] in (0, 1)
+    assert drill("--placements", "0").code in (0, 1)
 
 
 @pytest.mark.slow
@@ -65,7 +78,7 @@ def test_each_environment_gets_its_sources(drill):
         ("prod", ["Application/dev"]),
         ("dev", ["Application/prod"]),
     ]
-    assert "Read 1" in drill()[1]
+    assert "Read 1" in drill().said
 
 
 @needs_helm
@@ -112,15 +125,16 @@ def test_templates_that_are_valid_yaml():
     ("name", "reason"),
     [("{{ .Values.name }}", "proxy/values.yaml:2: metadata.name"), ("{{ .Values.a.b }}", "helm: ")],
 )
-def test_a_chart_with_invalid_defaults_is_commented_out(drill, capsys, name, reason):
+def test_a_chart_with_invalid_defaults_is_commented_out(drill, name, reason):
     """The file has the reason, and the other sources are drilled."""
     service = f"apiVersion: v1\nkind: Service\nmetadata:\n  name: {name}\n"
-    found = written({**chart("shop"), **chart("proxy", "proxy"), "proxy/templates/service.yaml": service})
+    printed = init({**chart("shop"), **chart("proxy", "proxy"), "proxy/templates/service.yaml": service})
+    found = own_settings()
 
     assert [each["chart"] for each in found["sources"]] == ["shop"]
     assert f"# NOT CHECKED: with its default values: {reason}" in OWN.read_text()
-    assert f"chart: proxy  with its default values: {reason}" in capsys.readouterr().out
-    assert drill()[0] == 0
+    assert f"chart: proxy  with its default values: {reason}" in printed
+    assert drill().code == 0
 
 
 @needs_helm
@@ -140,10 +154,10 @@ def test_unknown_values_are_a_comment(drill):
     found = written({**chart("shop"), "deploy.sh": 'helm upgrade a ./shop -f "$VALUES" --set a=1'})
 
     assert found["sources"] == [{"chart": "shop"}]
-    assert "1 chart with default values" in drill()[1]
+    assert "1 chart with default values" in drill().said
 
     OWN.write_text(OWN.read_text().replace("# values: [YOUR", "values: [YOUR"))
-    assert "YOUR-VALUES.yaml does not exist" in drill()[1]
+    assert "YOUR-VALUES.yaml does not exist" in drill().said
 
 
 def test_names_stay_text():
@@ -251,47 +265,49 @@ def test_a_script_for_a_local_cluster_leaves_production_in():
     assert found["environments"]["prod"]["sources"] == [{"path": "envs/prod/"}]
 
 
-def test_the_workloads_of_each_source_are_printed(capsys):
+def test_the_workloads_of_each_source_are_printed():
     """Also those that Argo CD deploys from it, and those in comments."""
-    written({"root/a.yaml": APPLICATION, "apps/web/a.yaml": workload("web"), "tests/a.yaml": workload("probe")})
+    printed = init({"root/a.yaml": APPLICATION, "apps/web/a.yaml": workload("web"), "tests/a.yaml": workload("probe")})
 
-    assert capsys.readouterr().out.splitlines()[1:4] == [
+    assert printed.splitlines()[1:4] == [
         "  path: root/  1 workload: web",
         "These sources might not be deployed, so they are commented out (the file says why):",
         "  path: tests/a.yaml  1 workload: probe",
     ]
 
 
-def test_what_the_sources_deploy_is_not_called_left_out(capsys):
+def test_what_the_sources_deploy_is_not_called_left_out():
     """The guess skips an Application that repeats a name, and the written file reads it."""
     applications = argo("web", "apps/web") + argo("web", "apps/copy").replace('"apps"', '"other"')
-    written({"root/a.yaml": applications, "apps/web/a.yaml": workload("web"), "apps/copy/a.yaml": workload("web", 2)})
+    printed = init(
+        {"root/a.yaml": applications, "apps/web/a.yaml": workload("web"), "apps/copy/a.yaml": workload("web", 2)}
+    )
 
-    assert "is given twice, first at apps/web/a.yaml" in capsys.readouterr().out
+    assert "is given twice, first at apps/web/a.yaml" in printed
     assert "Left out" not in OWN.read_text()
 
 
 @pytest.mark.slow
 def test_copies_of_a_workload_count_once(drill, capsys):
     """`init` foretells that `check` fails, and the drill calls only the last copy used."""
-    written({f"k8s/{name}.yaml": workload("web", replicas) for replicas, name in enumerate("abc", 1)})
-    _, source, heading, error, *_ = capsys.readouterr().out.splitlines()
+    printed = init({f"k8s/{name}.yaml": workload("web", replicas) for replicas, name in enumerate("abc", 1)})
+    _, source, heading, error, *_ = printed.splitlines()
 
     assert source == "  path: k8s/  1 workload: web"
     assert heading.startswith("These objects are invalid. They are kept")
     assert main(["check"]) == 2
     assert capsys.readouterr().out.startswith(f"NOT READ{error}")
-    screen = " ".join(drill("--event", "rollout")[1].split())
+    screen = drill("--event", "rollout").said
     assert screen.count("is used") == 1
     assert "k8s/c.yaml:1: Deployment/web in namespace default is given 3 times, first at k8s/a.yaml:1" in screen
 
 
-def test_one_alternative_is_chosen_among_examples(capsys):
+def test_one_alternative_is_chosen_among_examples():
     """If examples are all there is, they are read like any other folder."""
     files = {f"examples/{name}.yaml": f"{workload('web', n)}---\n{workload('db')}" for n, name in enumerate("ab", 2)}
 
-    assert written(files)["sources"] == [{"path": "examples/a.yaml"}]
-    assert "TODO" not in capsys.readouterr().out
+    assert "TODO" not in init(files)
+    assert own_settings()["sources"] == [{"path": "examples/a.yaml"}]
 
 
 def test_a_folder_that_the_manual_applies_stays_in():

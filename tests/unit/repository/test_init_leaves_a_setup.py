@@ -9,6 +9,7 @@ from pathlib import Path
 
 import pytest
 import yaml
+from support.harness.commands import run_command
 from unit.repository.repositories import (
     HELM,
     SOURCE,
@@ -40,19 +41,16 @@ spec:
   minAvailable: {{ .Values.needed }}
   selector: {matchLabels: {app: "{{ .Release.Name }}-db"}}
 """
+ONE_EVENT = ("--event=upgrade", "--cores=1")
 
 
-@pytest.fixture
-def init(capsys):
-    """Return a function that commits some files, runs the command, and returns its screen."""
-
-    def run(files, *words):
-        write(files)
-        commit()
-        assert main(["init", "--workflow", *words]) == 0
-        return capsys.readouterr().out
-
-    return run
+def init(files, *words):
+    """Commit some files, run the command, and return its screen."""
+    write(files)
+    commit()
+    ran = run_command("init", "--workflow", *words)
+    assert ran.code == 0
+    return ran.out
 
 
 def commit():
@@ -61,17 +59,14 @@ def commit():
         subprocess.run(["git", "-c", "commit.gpgsign=false", *words], check=True, capture_output=True)
 
 
-def exit_code(words):
-    """Return that of a command, for one event."""
-    return main([*words, "--event", "upgrade", "--cores", "1"])
-
-
-def workflow_codes(*more, is_fork=False):
-    """Return the exit codes of the drill and the check in the workflow."""
+def workflow_codes(*more, is_fork=False, printed=""):
+    """Return the exit codes of the drill and the check in the workflow. printed: a text that one of them must print."""
     (job,) = yaml.safe_load(WORKFLOW.read_text())["jobs"].values()
     texts = (each["with"]["args"] for each in job["steps"] if "args" in each.get("with", ()))
     commands = (shlex.split(each.replace("${{ env.FETCH }}", "" if is_fork else "--fetch")) for each in texts)
-    return [exit_code([*each, *more]) for each in commands]
+    runs = [run_command(*each, *more, *ONE_EVENT) for each in commands]
+    assert any(printed in each.out for each in runs)
+    return [each.code for each in runs]
 
 
 def declared():
@@ -105,7 +100,7 @@ def declared():
         ),
     ],
 )
-def test_a_source_that_cannot_be_rendered_is_commented_out(init, files, source, reason):
+def test_a_source_that_cannot_be_rendered_is_commented_out(files, source, reason):
     """The file and the screen have its reason, it is counted, and both commands pass on the rest."""
     screen = init(MAIN | files)
     comments = OWN.read_text().partition("# NOT CHECKED: ")[2].partition(f"# - {source}")
@@ -126,7 +121,7 @@ def test_a_source_that_cannot_be_rendered_is_commented_out(init, files, source, 
     ],
     ids=["retired", "no YAML", "template"],
 )
-def test_only_the_bad_file_of_a_folder_is_left_out(init, name, text):
+def test_only_the_bad_file_of_a_folder_is_left_out(name, text):
     """It is excluded with its reason, and its neighbours are checked."""
     screen = init(MAIN | {"k8s/side/side.yaml": workload("side", 2), name: text})
 
@@ -137,7 +132,7 @@ def test_only_the_bad_file_of_a_folder_is_left_out(init, name, text):
     assert workflow_codes() == [0, 0]
 
 
-def test_a_retired_copy_does_not_displace_the_deployed_object(init):
+def test_a_retired_copy_does_not_displace_the_deployed_object():
     """The copy that nothing deploys is left out, although its folder is read first."""
     init(MAIN | {"k8s/a/budget.yaml": budget(2), "k8s/budget.yaml": budget(1), "k8s/a/a.yaml": workload("a", 2)})
 
@@ -145,7 +140,7 @@ def test_a_retired_copy_does_not_displace_the_deployed_object(init):
     assert workflow_codes() == [0, 0]
 
 
-def test_no_budget_is_lost_with_an_invalid_neighbour(init):
+def test_no_budget_is_lost_with_an_invalid_neighbour():
     """Their file stays, because its workload would pass without it."""
     service = RETIRED.partition("---")[2].replace("8080", "many")
     init(MAIN | {"k8s/side/rest.yaml": f"{budget(2)}---{service}"})
@@ -163,7 +158,7 @@ def test_no_budget_is_lost_with_an_invalid_neighbour(init):
     ],
     ids=["main folder", "script", "Argo CD"],
 )
-def test_a_mistake_in_a_deployed_manifest_stays(init, files):
+def test_a_mistake_in_a_deployed_manifest_stays(files):
     """`check` reports it, and the workflow fails only for a new one."""
     screen = init(MAIN | files)
 
@@ -176,16 +171,15 @@ def test_a_mistake_in_a_deployed_manifest_stays(init, files):
     assert workflow_codes("--from", "HEAD") == [2, 2]
 
 
-def test_what_argo_cd_cannot_render_stays_counted(init, capsys):
+def test_what_argo_cd_cannot_render_stays_counted():
     """Its entry point is kept, so that every report names the missing Application."""
     files = {"root/a.yaml": argo("a", "apps/a") + argo("main", "k8s"), "apps/a/kustomization.yaml": "resources: [b]"}
 
     assert "Not checked:\n  1 Application that cannot be rendered" in init(MAIN | files)
-    assert workflow_codes() == [0, 0]
-    assert "1 part was not read" in capsys.readouterr().out
+    assert workflow_codes(printed="1 part was not read") == [0, 0]
 
 
-def test_the_rule_holds_in_every_environment(init):
+def test_the_rule_holds_in_every_environment():
     """One without anything to check is commented out as a whole."""
     broken = "resources: [gone.yaml]"
     files = {f"envs/{name}/web/web.yaml": workload("web", 2) for name in ("prod", "staging")}
@@ -221,7 +215,7 @@ def test_nothing_is_written_if_nothing_can_be_checked(capsys, files, advice):
 
 
 @needs_helm
-def test_a_reason_stays_a_comment_without_secrets(init):
+def test_a_reason_stays_a_comment_without_secrets():
     """A chart's message can neither add a key nor show the value of a Secret."""
     secret = "apiVersion: v1\nkind: Secret\nmetadata: {name: a}\nstringData: {password: open-sesame}\n"
     failing = '{{ fail "open-sesame\\nnodes: a\\u2028nodes: b\\u0085nodes: c\\rnodes: d\\u001b[31m" }}'
@@ -234,7 +228,7 @@ def test_a_reason_stays_a_comment_without_secrets(init):
         assert text.replace("\n", "").isprintable()
 
 
-def test_a_missing_helm_breaks_nothing(init, monkeypatch):
+def test_a_missing_helm_breaks_nothing(monkeypatch):
     """The action installs it."""
     which = shutil.which
     monkeypatch.setattr(shutil, "which", lambda name: None if name == "helm" else which(name))
@@ -258,7 +252,9 @@ def release(server, needed):
 
 
 @needs_helm
-def test_remote_parts_are_fetched_except_for_forks(init, server, capsys):
+def test_remote_parts_are_fetched_except_for_forks(
+    server,
+):
     """The suggested command and the workflow fail for a flawed release, and pass for the mended one."""
     publish(server)
     screen = init(MAIN | release(server, 1))
@@ -269,16 +265,16 @@ def test_remote_parts_are_fetched_except_for_forks(init, server, capsys):
     assert "3 workloads will be checked.\n  To include the workloads of 1 remote part" in screen
     assert "fork" not in screen
     write(release(server, 2))
-    assert (workflow_codes("--from", "HEAD", is_fork=True), server.requests) == ([0, 0], [])
-    assert "1 part was not read" in capsys.readouterr().out
-    assert (exit_code(suggested), workflow_codes("--from", "HEAD")[1]) == (1, 1)
+    assert workflow_codes("--from", "HEAD", is_fork=True, printed="1 part was not read") == [0, 0]
+    assert server.requests == []
+    assert (run_command(*suggested, *ONE_EVENT).code, workflow_codes("--from", "HEAD")[1]) == (1, 1)
     commit()
     write(release(server, 1))
-    assert (exit_code(suggested), workflow_codes("--from", "HEAD")) == (0, [0, 0])
+    assert (run_command(*suggested, *ONE_EVENT).code, workflow_codes("--from", "HEAD")) == (0, [0, 0])
 
 
 @needs_helm
-def test_init_with_fetch_counts_the_remote_workloads(init, server):
+def test_init_with_fetch_counts_the_remote_workloads(server):
     """Its commands still need --fetch."""
     publish(server)
     screen = init(MAIN | release(server, 1), "--fetch")
@@ -290,7 +286,7 @@ def test_init_with_fetch_counts_the_remote_workloads(init, server):
 
 @needs_helm
 @needs_kustomize
-def test_a_source_that_only_needs_fetch_is_not_broken(init, server):
+def test_a_source_that_only_needs_fetch_is_not_broken(server):
     """It stays in the file, and the screen says that a fork gets no answer."""
     publish(server)
     item = {"name": "db", "repo": server.url, "version": "1.0.0", "releaseName": "a"}
@@ -310,7 +306,7 @@ def test_a_source_that_only_needs_fetch_is_not_broken(init, server):
         ("{command: touch ran}", False, True),
     ],
 )
-def test_the_workflow_follows_an_existing_file(init, source, fetches, has_command):
+def test_the_workflow_follows_an_existing_file(source, fetches, has_command):
     """It looks at every environment, and runs no command."""
     screen = init(MAIN | {str(OWN): f"environments: {{a: {{sources: [k8s]}}, b: {{sources: [{source}]}}}}"})
 

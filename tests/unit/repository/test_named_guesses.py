@@ -41,8 +41,8 @@ def test_objects_without_a_namespace_stay_with_their_unit(drill):
     files = {"k8s/shop/all.yaml": _mostly_in("shop"), "k8s/blog/all.yaml": workload("blog")}
 
     assert replicas(read(files)) == {"shop/web": 1, "shop/db": 1, "blog": 1}
-    assert "In k8s/shop, objects without a namespace are assumed" in drill("-f", ".")[1]
-    assert "read, assuming the namespace shop" in drill("-f", ".", "--list-units")[1]
+    assert "In k8s/shop, objects without a namespace are assumed" in drill("-f", ".").said
+    assert "read, assuming the namespace shop" in drill("-f", ".", "--list-units").said
     assert main(["init"]) == 0
     sources = yaml.safe_load(Path("clusterproof.yaml").read_text())["sources"]
     assert sources == [{"path": "k8s/blog/"}, {"path": "k8s/shop/all.yaml", "namespace": "shop"}]
@@ -92,14 +92,14 @@ def test_applications_for_two_clusters_are_named(drill, other, is_named):
         application = custom(ARGO, "Application", name, source={"repoURL": URL, "path": name}, destination=to)
         write(ORIGIN | {f"argo/{name}.yaml": application, f"{name}/all.yaml": workload(name)})
 
-    assert ("different destinations (db, web) are treated as one cluster" in drill("-f", ".")[1]) is is_named
+    assert ("different destinations (db, web) are treated as one cluster" in drill("-f", ".").said) is is_named
 
 
 @pytest.mark.slow
 def test_a_lone_folder_does_not_name_the_environment(drill):
     """Without a choice, the name says nothing about the other units."""
     write({"apps/web.yaml": workload("web"), "clusters/edge/db.yaml": workload("db")})
-    text = drill("-f", ".")[1]
+    text = drill("-f", ".").said
 
     assert ("Read 2" in text, "Environment" in text) == (True, False)
 

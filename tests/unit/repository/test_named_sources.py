@@ -9,6 +9,7 @@ import sys
 from pathlib import Path
 
 import pytest
+from support.harness.commands import run_command
 from support.kubernetes.builder import as_text, budget, env, thing, workload
 from unit.repository.repositories import needs_helm, needs_kustomize, write
 
@@ -37,10 +38,11 @@ ENVIRONMENTS = "environments: {east: {sources: [k8s/web.yaml]}, west: {sources: 
 KUSTOMIZED = PLAIN | {"k8s/kustomization.yaml": "{namePrefix: a-, resources: [web.yaml, budget.yaml]}"}
 
 
-def trace_of(words):
-    """Return the file of a blocked drain."""
+def trace_of(words, warning=""):
+    """Return the file of a blocked drain. warning: a text that the check must print."""
     usual = "--event upgrade --cores 1 --try-fixes off --out ../traces --json ../result.json"
-    assert main(["check", *shlex.split(f"{words} {usual}")]) == 1
+    ran = run_command("check", *shlex.split(f"{words} {usual}"))
+    assert (ran.code, warning in ran.out) == (1, True)
     return str(next(Path("../traces").resolve().glob("*.json")))
 
 
@@ -51,7 +53,7 @@ def has_password(file):
 
 def require_pinned(trace, flawed, *consent):
     """Assert that the test of a trace fails until a file is mended."""
-    assert main(["pin", trace, "tests", *consent]) == 0
+    assert run_command("pin", trace, "tests", *consent).code == 0
     (test,) = (v for k, v in runpy.run_path(str(next(Path("tests").glob("*.py")))).items() if k.startswith("test_"))
     with pytest.raises(PropertyFailed, match=r"forbids\s+the\s+eviction"):
         test()
@@ -82,7 +84,6 @@ def test_a_trace_names_its_sources(files, words, flawed, capsys, monkeypatch):
     assert not has_password(trace)
     assert not has_password("../result.json")
 
-    capsys.readouterr()
     with monkeypatch.context() as elsewhere:
         elsewhere.chdir("..")
         assert main(["replay", trace]) == 0
@@ -121,12 +122,11 @@ def test_a_trace_runs_no_command(capsys):
     require_pinned(trace, "k8s/budget.yaml", "--run-commands")
 
 
-def test_a_pipe_is_embedded_with_a_warning(capsys, monkeypatch):
+def test_a_pipe_is_embedded_with_a_warning(monkeypatch):
     """Only the trace has its text, and `--json` has not."""
     text = as_text(WEB, budget(minAvailable=1))
     monkeypatch.setattr(sys, "stdin", io.TextIOWrapper(io.BytesIO(text.encode())))
-    trace = trace_of("-f -")
+    trace = trace_of("-f -", warning="The traces contain the manifests")
 
-    assert "The traces contain the manifests" in capsys.readouterr().out
     assert (has_password(trace), has_password("../result.json")) == (True, False)
     assert main(["replay", trace]) == 0

@@ -7,6 +7,7 @@ import subprocess
 from pathlib import Path
 
 import pytest
+from support.harness.commands import run_command
 from unit.repository.repositories import (
     ARGO,
     HELM,
@@ -113,13 +114,15 @@ UNREAD = {
 
 
 @pytest.mark.parametrize("files", UNREAD.values(), ids=UNREAD)
-def test_the_defaults_do_not_stand_in(files, run):
+def test_the_defaults_do_not_stand_in(
+    files,
+):
     """If no single chart fits, the release is unread, and neither a guess nor `init` takes the chart as it is."""
     manifests = read(files)
     assert (replicas(manifests), [each[1:] for each in omitted(manifests)]) == ({}, [("prod", "remote")])
-    code, text = run("check", "-f", ".", *CHECK)
-    assert (code, "charts/shop: not read: Flux or Argo CD installs a published chart" in text) == (2, True)
-    run("init")
+    ran = run_command("check", "-f", ".", *CHECK)
+    assert (ran.code, "charts/shop: not read: Flux or Argo CD installs a published chart" in ran.said) == (2, True)
+    run_command("init")
     assert "# - chart: charts/shop" in Path("clusterproof.yaml").read_text()
 
 
@@ -148,30 +151,32 @@ def test_other_charts_of_that_name_are_no_copies(files):
 
 
 @pytest.mark.parametrize("sources", [None, "[k8s]", "[k8s, {chart: charts/shop}]"])
-def test_the_values_of_production_decide_the_check(sources, run):
+def test_the_values_of_production_decide_the_check(
+    sources,
+):
     """A budget that only the release switches on refutes, its mended twin passes, and both name the assumption."""
     write(own() | ({"clusterproof.yaml": f"sources: {sources}"} if sources else {}))
     for unavailable, expected in ((0, 1), (1, 0)):
         write(release(unavailable=unavailable))
-        code, text = run("check", "-f", ".", *CHECK)
-        assert (code, f"assumed {ASSUMED}" in text, "shop-shop" in text) == (expected, True, False)
+        ran = run_command("check", "-f", ".", *CHECK)
+        assert (ran.code, f"assumed {ASSUMED}" in ran.said, "shop-shop" in ran.said) == (expected, True, False)
 
 
 def test_the_drill_names_the_assumption(drill):
     """Its screen has the sentence, also for a change."""
     write(own() | release() | {f"../before/{name}": text for name, text in (own() | release(web={})).items()})
-    assert f"Assumed: {ASSUMED}." in drill("-f", ".")[1]
-    assert f"Assumed: {ASSUMED}." in drill("-f", ".", "--from", "../before", event="change")[1]
+    assert f"Assumed: {ASSUMED}." in drill("-f", ".").said
+    assert f"Assumed: {ASSUMED}." in drill("-f", ".", "--from", "../before", event="change").said
 
 
-def test_the_user_has_the_last_word(run):
+def test_the_user_has_the_last_word():
     """`exclude` and `--values` end the assumption, and a declared release of another name stays."""
     write(own() | release() | {"k8s/web.yaml": workload("web"), "two.txt": "web: {replicas: 2}"})
-    assert "1 part was not read" in run("check", "-f", ".", "--values", "two.txt", *CHECK)[1]
+    assert "1 part was not read" in run_command("check", "-f", ".", "--values", "two.txt", *CHECK).said
     write({"clusterproof.yaml": "{sources: [k8s], exclude: [charts/shop]}"})
-    assert "1 part was not read" in run("check", *CHECK)[1]
+    assert "1 part was not read" in run_command("check", *CHECK).said
     write({"clusterproof.yaml": "sources: [k8s, {chart: charts/shop, release: canary, values: [two.txt]}]"})
-    _, text = run("check", *CHECK)
+    text = run_command("check", *CHECK).said
     assert ("canary-shop PROVED" in text, "prod-shop PROVED" in text) == (True, True)
 
 
@@ -188,40 +193,40 @@ def test_a_fetched_chart_wins(server):
 
 
 @pytest.mark.parametrize("url", ["https://charts.invalid", ""])
-def test_each_version_of_a_change_has_its_own_chart(url, run, repository):
+def test_each_version_of_a_change_has_its_own_chart(url, repository):
     """A flaw in a template is new, and a chart that moves ahead of its release is unread and no error."""
     (repository / ".git").rmdir()
     others = {"k8s/web.yaml": workload("web", 2) + "---\n" + workload("api", 2)}
     write(own() | release(url=url, unavailable=1) | others)
     for words in ("init", "add .", "-c user.name=a -c user.email=a@example.org commit -m first"):
         subprocess.run(["git", *words.split()], check=True, capture_output=True)
-    code, text = run("check", "-f", ".", "--from", "HEAD", *CHECK)
-    assert (code, "nothing that is checked has changed" in text, ASSUMED in text) == (0, True, True)
+    ran = run_command("check", "-f", ".", "--from", "HEAD", *CHECK)
+    assert (ran.code, "nothing that is checked has changed" in ran.said, ASSUMED in ran.said) == (0, True, True)
     write({"charts/shop/templates/budget.yaml": BUDGET.replace("{{ .Values.unavailable }}", "0")})
-    code, text = run("check", "-f", ".", "--from", "HEAD", *CHECK)
-    assert (code, "1 new finding" in text) == (1, True)
+    ran = run_command("check", "-f", ".", "--from", "HEAD", *CHECK)
+    assert (ran.code, "1 new finding" in ran.said) == (1, True)
     write(own("1.1.0"))
     for command in (["check", *CHECK], ["drill", "--cores", "1"]):
-        code, text = run(*command, "-f", ".", "--from", "HEAD")
-        assert (code, "1 part was not read" in text, "Deleted" in text) == (0, True, False), text
+        ran = run_command(*command, "-f", ".", "--from", "HEAD")
+        assert (ran.code, "1 part was not read" in ran.said, "Deleted" in ran.said) == (0, True, False), ran.said
 
 
-def test_a_trace_of_an_earlier_release_has_no_stand_in(run):
+def test_a_trace_of_an_earlier_release_has_no_stand_in():
     """A new trace replays with the chart of the release, and one of 0.5 with the defaults that it was made from."""
     write(own() | release(unavailable=0) | {"clusterproof.yaml": "sources: [k8s, {chart: charts/shop}]"})
     write({"charts/shop/values.yaml": "{web: {replicas: 1}, unavailable: 0}"})
     for folder, words, name in (("../new", [], "prod-shop"), ("../old", ["--set", "model=0.5"], "shop-shop")):
-        assert run("check", *CHECK, "--out", folder, *words)[0] == 1
-        code, text = run("replay", str(next(Path(folder).glob("*.json"))))
-        assert (code, name in text) == (0, True), text
+        assert run_command("check", *CHECK, "--out", folder, *words).code == 1
+        ran = run_command("replay", str(next(Path(folder).glob("*.json"))))
+        assert (ran.code, name in ran.said) == (0, True), ran.said
 
 
-def test_the_comment_names_the_assumption(run, repository):
+def test_the_comment_names_the_assumption(repository):
     """A reviewer learns that the findings rest on the local chart."""
     write(own() | release())
-    run("drill", "-f", ".", "--from", str(repository), "--cores", "1", "--news", "../news.json")
+    run_command("drill", "-f", ".", "--from", str(repository), "--cores", "1", "--news", "../news.json")
 
-    assert ASSUMED in run("comment", "--drill", "../news.json")[1]
+    assert ASSUMED in run_command("comment", "--drill", "../news.json").said
 
 
 def test_an_earlier_test_without_events_has_no_stand_in():
@@ -244,8 +249,8 @@ def test_a_chart_that_no_longer_fits_is_no_fix():
         system_from(manifests=["."], unread=[])
 
 
-def test_init_names_the_assumption(run):
+def test_init_names_the_assumption():
     """The user who corrects the file learns that a local chart was taken for the published one."""
     write(own() | release())
 
-    assert 'The check assumes that charts/shop contains the published chart "shop 1.0.0".' in run("init")[1]
+    assert 'The check assumes that charts/shop contains the published chart "shop 1.0.0".' in run_command("init").said

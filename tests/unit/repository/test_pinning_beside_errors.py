@@ -7,9 +7,9 @@ from contextlib import chdir
 from pathlib import Path
 
 import pytest
+from support.harness.commands import run_command
 from unit.repository.repositories import budget, flux, workload, write
 
-from clusterproof.checker.cli import main
 from clusterproof.checker.inputs.targets.errors import UsageError
 from clusterproof.testing import PropertyFailed
 
@@ -20,9 +20,9 @@ def pinned(files):
     """Return the test for the blocked drain in a repository with some further files."""
     write({"k8s/web.yaml": workload("web", 2), "k8s/budget.yaml": budget(2), "clusterproof.yaml": "sources: [k8s]"})
     write(files)
-    assert main(["check", "--event", "upgrade", "--cores=1", "--try-fixes=off", "--out", "traces"]) == 1
+    assert run_command("check", "--event", "upgrade", "--cores=1", "--try-fixes=off", "--out", "traces").code == 1
     trace = str(min(Path("traces").glob("drain-is-not-blocked*.json")))
-    assert main(["replay", trace]) == main(["pin", trace, "tests"]) == 0
+    assert run_command("replay", trace).code == run_command("pin", trace, "tests").code == 0
     (file,) = Path("tests").resolve().glob("*.py")
     return next(each for name, each in runpy.run_path(str(file)).items() if name.startswith("test_"))
 

@@ -8,6 +8,7 @@ import time
 from pathlib import Path
 
 import pytest
+from support.harness.commands import run_command
 from unit.repository.repositories import (
     HELM,
     OWN,
@@ -50,11 +51,11 @@ def with_variable(value):
     )
 
 
-def outputs(capsys, *words):
+def outputs(*words):
     """Run a command, and return the screen and all files in the folder `out`."""
-    main([*words, "--cores", "1"])
+    ran = run_command(*words, "--cores", "1")
     files = [each.read_text(errors="replace") for each in Path("../out").rglob("*") if each.is_file()]
-    return "\n".join((*capsys.readouterr(), *files))
+    return "\n".join((ran.out, ran.err, *files))
 
 
 def assert_masked(text):
@@ -93,10 +94,10 @@ def assert_masked(text):
         ({"web/kustomization.yaml": f"resources: ['https://127.0.0.1/a.yaml?token={MARKER}']"}, "?token=***"),
     ],
 )
-def test_no_error_shows_a_value(capsys, files, said):
+def test_no_error_shows_a_value(files, said):
     """The screen and all files say what is wrong, without the value."""
     write({**files, "other/db.yaml": workload("db")})
-    text = outputs(capsys, "drill", "-f", ".", "--event", "container-crash", "-v", *FILES)
+    text = outputs("drill", "-f", ".", "--event", "container-crash", "-v", *FILES)
 
     assert said in " ".join(text.split())
     assert_masked(text)
@@ -107,36 +108,36 @@ def test_no_error_shows_a_value(capsys, files, said):
     ("template", "said"),
     [("{{ range .Values.a }}{{ end }}", "iterate over ***"), ("{{ eq .Values .Values }}", "non-comparable type ***")],
 )
-def test_helm_shows_no_value_of_a_wrong_type(capsys, template, said):
+def test_helm_shows_no_value_of_a_wrong_type(template, said):
     """Go's templates quote such a value, which need not be in any Secret."""
     write({**chart("shop"), "shop/templates/web.yaml": template, "shop/values.yaml": f"a: x{MARKER}"})
-    text = outputs(capsys, "check", "-f", "shop", *FILES)
+    text = outputs("check", "-f", "shop", *FILES)
 
     assert said in text
     assert_masked(text)
 
 
 @needs_kustomize
-def test_kustomize_shows_no_value_of_a_wrong_type(capsys):
+def test_kustomize_shows_no_value_of_a_wrong_type():
     """It quotes the node that it cannot change."""
     manifests = workload("web").replace("example.org/main:1", f"[x{MARKER}]")
     write({"web/kustomization.yaml": "resources: [a.yaml]\nimages: [{name: a, newTag: b}]", "web/a.yaml": manifests})
-    text = outputs(capsys, "check", "-k", "web", *FILES)
+    text = outputs("check", "-k", "web", *FILES)
 
     assert "but got SequenceNode: node contents: ***" in text
     assert_masked(text)
 
 
-def test_a_value_in_an_invalid_key_is_not_shown(capsys):
+def test_a_value_in_an_invalid_key_is_not_shown():
     """KEY=VALUE in a mapping is one key, which neither the reports nor the traces have."""
     write({"a.yaml": secret(**{f"PIN={MARKER}": None}), "db.yaml": workload("db")})
-    text = outputs(capsys, "drill", "-f", ".", "--event", "container-crash", "-v", *FILES, "--out", "../out")
+    text = outputs("drill", "-f", ".", "--event", "container-crash", "-v", *FILES, "--out", "../out")
 
     assert "stringData: has a name that is not a key" in " ".join(text.split())
     assert_masked(text)
 
 
-def test_a_host_from_a_secret_gets_a_stand_in(capsys):
+def test_a_host_from_a_secret_gets_a_stand_in():
     """The route is drilled under another name."""
     paths = [{"path": "/", "pathType": "Prefix", "backend": {"service": {"name": "web", "port": {"number": 8080}}}}]
     route = custom(
@@ -144,7 +145,7 @@ def test_a_host_from_a_secret_gets_a_stand_in(capsys):
     )
     web = workload("web") + route.replace(', "namespace": "apps"', "")
     write({"a.yaml": secret(DOMAIN=f"x{MARKER}.example") + SUBSTITUTES, "web/a.yaml": web})
-    text = outputs(capsys, "drill", "-f", ".", "--event", "container-crash", "-v", *FILES)
+    text = outputs("drill", "-f", ".", "--event", "container-crash", "-v", *FILES)
 
     assert "shop.secret-1.invalid" in text
     assert_masked(text)
@@ -165,7 +166,7 @@ def test_traces_have_no_values_and_can_be_replayed(capsys, monkeypatch, words):
     text = with_variable(f'"{MARKER}"') + secret(a=MARKER).replace(', "namespace": "apps"', "")
     write({**chart("."), "templates/web.yaml": text, "templates/_a.tpl": "{{/* a chart */}}"})
     monkeypatch.setattr("clusterproof.models.kubernetes.manifests.files._standard_input", text.encode)
-    assert_masked(outputs(capsys, *words, "--out", "../out"))
+    assert_masked(outputs(*words, "--out", "../out"))
 
     assert main(["replay", str(next(Path("../out").glob("*.json")))]) in (0, 1)
     assert "have changed" not in "".join(capsys.readouterr())
@@ -183,7 +184,7 @@ def test_traces_mask_a_piped_copy_of_a_secret_in_a_file(capsys, monkeypatch, wor
     write({"a.yaml": secret(PIN=MARKER)})
     piped = with_variable(f'"{MARKER}"')
     monkeypatch.setattr("clusterproof.models.kubernetes.manifests.files._standard_input", piped.encode)
-    assert_masked(outputs(capsys, *words, "-f", "a.yaml", "-f", "-", "--out", "../out"))
+    assert_masked(outputs(*words, "-f", "a.yaml", "-f", "-", "--out", "../out"))
 
     assert main(["replay", str(next(Path("../out").glob("*.json")))]) in (0, 1)
     assert "have changed" not in "".join(capsys.readouterr())
@@ -203,7 +204,7 @@ def test_traces_mask_secrets_outside_the_checked_namespace(capsys, files):
     write({"a.yaml": secret(PIN=MARKER), "web.yaml": with_variable(f'"{MARKER}"')})
     words = [*files, "-n", "default"]
     small = ["--workers", "1", "--fault", "crash-container=1", "--property", "service-available"]
-    assert_masked(outputs(capsys, "check", *words, *small, "--try-fixes", "off", "--out", "../out"))
+    assert_masked(outputs("check", *words, *small, "--try-fixes", "off", "--out", "../out"))
     trace = str(next(Path("../out").glob("*.json")))
 
     assert MARKER not in saved_by_the_explorer(*words) + saved_by_the_explorer(trace)
@@ -221,6 +222,6 @@ def test_traces_mask_the_keys_of_a_config_map(capsys, monkeypatch, value):
     monkeypatch.setattr("clusterproof.models.kubernetes.manifests.files._standard_input", text.encode)
     small = ["--workers", "1", "--fault", "crash-container=1", "--property", "service-available"]
 
-    assert value not in outputs(capsys, "check", "-f", "-", *small, "--try-fixes", "off", "--out", "../out")
+    assert value not in outputs("check", "-f", "-", *small, "--try-fixes", "off", "--out", "../out")
     assert main(["replay", str(next(Path("../out").glob("*.json")))]) in (0, 1)
     assert "have changed" not in "".join(capsys.readouterr())

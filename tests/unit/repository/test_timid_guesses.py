@@ -29,10 +29,14 @@ HELMFILE = "releases:\n- name: a\n  chart: ./charts/shop\n  values: [settings/a.
 def test_a_mistake_in_a_side_file(drill):
     """It is named, and fails the run only in a subfolder that the user has named."""
     write({"k8s/app/web.yaml": workload("web", 2), "k8s/old/bad.yaml": workload("bad", -1), ".git/config": ""})
-    code, text = drill("-f", ".")
+    ran = drill("-f", ".")
 
-    assert (code, "k8s/old/bad.yaml:6: spec.replicas" in text, "that you deploy are a guess" in text) == (0, True, True)
-    assert drill("-f", "k8s")[0] == 3
+    assert (ran.code, "k8s/old/bad.yaml:6: spec.replicas" in ran.said, "that you deploy are a guess" in ran.said) == (
+        0,
+        True,
+        True,
+    )
+    assert drill("-f", "k8s").code == 3
 
 
 @needs_helm
@@ -74,22 +78,22 @@ def test_the_main_part_is_missing(drill, monkeypatch):
     """That comes first, and an outage of the rest is no answer."""
     write({**chart("shop"), "tools/debug.yaml": workload("debug")})
     monkeypatch.setenv("PATH", "")
-    code, text = drill("-f", ".", event="container-crash")
+    ran = drill("-f", ".", event="container-crash")
 
-    assert code == 3
-    assert "[not-read]: What seems to be the main part of this folder could not be read: shop/Chart.yaml:1" in text
+    assert ran.code == 3
+    assert "[not-read]: What seems to be the main part of this folder could not be read: shop/Chart.yaml:1" in ran.said
     write({"k8s/web.yaml": workload("web")})
-    assert drill("-f", ".", event="container-crash")[0] == 1
+    assert drill("-f", ".", event="container-crash").code == 1
 
 
 def test_a_refusal_lists_the_units_and_the_next_command(drill):
     """A form that is no valid manifest does not hide the reason."""
     write({"forms/new.yaml": "{apiVersion: v1, kind: Service, metadata: {name: }}", "clusters/eu.yaml": HELMFILE})
-    code, text = drill("-f", ".")
+    ran = drill("-f", ".")
 
-    assert (code, "clusters/eu.yaml:1: helmfile project clusters: needs helmfile" in text) == (2, True)
-    assert "Found: files forms: read helmfile project clusters: not read" in text
-    assert text.endswith("Next: `clusterproof init` writes a file in which you say what is deployed.")
+    assert (ran.code, "clusters/eu.yaml:1: helmfile project clusters: needs helmfile" in ran.said) == (2, True)
+    assert "Found: files forms: read helmfile project clusters: not read" in ran.said
+    assert ran.said.endswith("Next: `clusterproof init` writes a file in which you say what is deployed.")
 
 
 def test_a_manifest_with_the_suffix_of_a_template():
@@ -106,7 +110,7 @@ def test_overlays_that_make_other_kinds_of_one_workload(drill):
     for name, patches in (("daemons", "{target: {kind: Deployment}, path: patch.yaml}"), ("plain", "")):
         write({f"{name}/kustomization.yaml": f"resources: [../base]\npatches: [{patches}]"})
     write({"daemons/patch.yaml": patch})
-    text = drill("-f", ".")[1]
+    text = drill("-f", ".").said
 
     assert "Read 1 workload" in text
     assert "Not read, as they seem to be alternatives: plain (--environment PATH)." in text
@@ -148,10 +152,10 @@ def test_a_mirror_with_another_name(drill):
     """A URL is taken for this repository if a deep path exists here, and the report says so."""
     write({".git/config": "url = /mirrors/17.git", "apps/web/a.yaml": workload("web"), "db/a.yaml": workload("db")})
     write({"argo/apps.yaml": argo("db", "db")})
-    assert f"(if that is this repository: git remote add upstream {URL})" in drill("-f", ".", "-v")[1]
+    assert f"(if that is this repository: git remote add upstream {URL})" in drill("-f", ".", "-v").said
 
     write({"argo/apps.yaml": argo("db", "db") + argo("web", "apps/web")})
-    text = drill("-f", ".")[1]
+    text = drill("-f", ".").said
     assert "Read 2 workloads" in text
     assert f"Assumed that {URL} is this repository, because apps/web exists here" in text
 
@@ -187,7 +191,7 @@ def test_an_empty_environment_is_named(drill):
     write({"clusters/local/kustomization.yaml": "resources: [db.yaml]"})
     write({"clusters/local/db.yaml": custom(SOURCE, "OCIRepository", "db", url="oci://charts.invalid/db")})
     write({"apps/db.yaml": custom(HELM, "HelmRelease", "db", chartRef=source)})
-    _, text = drill("-f", ".", "-v")
+    text = drill("-f", ".", "-v").said
 
     assert "Environment: production. Others, guessed from file names: local (--environment NAME)." in text
     assert "needs OCIRepository/db, which is not in the files that were read" in text
@@ -228,10 +232,10 @@ def test_nothing_to_drill_is_about_what_was_read(drill):
     """The workloads that no Application deploys are named, with the option that reads them."""
     write({".git/config": f'[remote "origin"]\n  url = {URL}\n', "argo/app.yaml": argo("settings", "k8s/settings")})
     write({"k8s/settings/a.yaml": workload("a").partition("---")[2], "k8s/web/web.yaml": workload("web")})
-    code, text = drill("-f", ".")
+    ran = drill("-f", ".")
 
-    assert (code, "in the files that were read" in text) == (2, True)
-    assert "The guess left out k8s/web; -f FOLDER reads a folder by itself." in text
+    assert (ran.code, "in the files that were read" in ran.said) == (2, True)
+    assert "The guess left out k8s/web; -f FOLDER reads a folder by itself." in ran.said
 
 
 def test_ordinary_files_at_the_top_get_no_warning():
@@ -248,7 +252,7 @@ def test_a_warning_about_no_object_is_quoted(drill):
     """On a full screen, the title of its rule would say nothing."""
     write({f"web{number}.yaml": workload(f"web{number}") for number in range(6)})
     write({f"again{number}.yaml": workload(f"web{number}", 2) for number in range(6)})
-    _, text = drill("-f", ".", event="container-crash")
+    text = drill("-f", ".", event="container-crash").said
 
     assert "warning[input]: web" in text
     assert "Something in the files" not in text
@@ -260,7 +264,7 @@ def test_a_url_in_a_command_to_paste_is_quoted(drill):
     write({".git/config": "url = /mirrors/17.git", "apps/web/a.yaml": workload("web"), "db/a.yaml": workload("db")})
     write({"argo/apps.yaml": argo("db", "db").replace(URL, f"{URL};id")})
 
-    assert f"git remote add upstream '{URL};id')" in drill("-f", ".", "-v")[1]
+    assert f"git remote add upstream '{URL};id')" in drill("-f", ".", "-v").said
 
 
 def test_a_unit_with_two_problems_counts_once():
@@ -280,11 +284,11 @@ def test_a_folder_that_the_list_above_leaves_out(drill):
         write(_kustomized(f"apps/{name}", name))
     write({"apps/kustomization.yaml": "resources:\n- a\n- b\n# - old"})
 
-    assert "apps/old not read: nothing that was read deploys it" in drill("-f", ".", "--list-units")[1]
+    assert "apps/old not read: nothing that was read deploys it" in drill("-f", ".", "--list-units").said
     assert "old" in replicas(read({}, environment="apps/old"))
     overlay = {"apps/old/kustomization.yaml": "resources: [all.yaml, ../a]", "apps/a/all.yaml": workload("a")}
     write(overlay)
-    assert "nothing that was read deploys it" not in drill("-f", ".", "--list-units")[1]
+    assert "nothing that was read deploys it" not in drill("-f", ".", "--list-units").said
 
 
 def test_stages_that_one_kustomization_lists():
@@ -302,7 +306,7 @@ def test_the_guess_names_only_what_is_guessed(drill):
     """An unreached unit comes last, and an Application whose files only a plugin can render is not dropped."""
     write({"root/apps.yaml": argo("web", "apps/web") + argo("shop", "apps/shop"), "apps/web/web.yaml": workload("web")})
     write({"apps/shop/main.k": "", "apps/shop/README.md": "", "install.yaml": workload("a") + "---\n" + workload("b")})
-    text = drill("-f", ".", event="container-crash")[1]
+    text = drill("-f", ".", event="container-crash").said
 
     assert "root, the files in this folder, with what Argo CD deploys from there" in text
     assert "Application shop: needs a plugin for main.k, which is not run" in text
@@ -385,6 +389,6 @@ def test_a_small_part_is_not_called_the_main_part(drill):
     apps = {"apps/web.yaml": workload("web"), "apps/db.yaml": _remote("db"), "apps/logs.yaml": _remote("logs")}
     write(ORIGIN | apps | {"root/root.yaml": argo("root", "apps"), "ansible/vip.yaml.j2": workload("vip")})
 
-    text = " ".join(drill("-f", ".", event="container-crash")[1].split())
+    text = drill("-f", ".", event="container-crash").said
 
     assert "could not be read: 3 parts (drill --list-units), such as apps/db.yaml:2: Application db" in text

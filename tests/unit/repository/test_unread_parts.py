@@ -5,9 +5,8 @@ from __future__ import annotations
 from pathlib import Path
 
 import pytest
+from support.harness.commands import run_command
 from unit.repository.repositories import ARGO, FLUX, SOURCE, chart, custom, needs_helm, read, workload, write
-
-from clusterproof.checker.cli import main
 
 pytestmark = pytest.mark.slow
 
@@ -26,15 +25,10 @@ def remote(name: str) -> str:
     return custom(ARGO, "Application", name, source={"repoURL": "https://charts.invalid", "chart": name})
 
 
-@pytest.fixture
-def last_line(capsys):
-    """Return a function that runs a command on the folder `app`, and gives its exit code and its last line."""
-
-    def run(*words):
-        code = main([*words, "-f", "app", "--cores", "1"])
-        return code, capsys.readouterr().out.splitlines()[-1]
-
-    return run
+def last_line(*words):
+    """Run a command on the folder `app`, and return its exit code and its last line."""
+    ran = run_command(*words, "-f", "app", "--cores", "1")
+    return ran.code, ran.out.splitlines()[-1]
 
 
 @pytest.mark.parametrize(
@@ -51,7 +45,7 @@ def last_line(capsys):
     ],
     ids=" ".join,
 )
-def test_the_last_line_counts_the_unread_parts(last_line, words):
+def test_the_last_line_counts_the_unread_parts(words):
     """Each command counts two remote charts in its last line, and nothing once they are gone."""
     write({**OWN, "before/web.yaml": OWN["app/web.yaml"], "app/remote.yaml": remote("queue") + remote("cache")})
     assert "2 parts were not read" in last_line(*words)[1]
@@ -59,7 +53,7 @@ def test_the_last_line_counts_the_unread_parts(last_line, words):
     assert "not read" not in last_line(*words)[1]
 
 
-def test_a_failing_check_and_its_page_count_them_too(last_line):
+def test_a_failing_check_and_its_page_count_them_too():
     """The count stands beside any exit code, and in the headline of the page."""
     write({**OWN, "app/remote.yaml": remote("queue")})
     assert last_line(*CHECK, "--html", "page.html")[0] == 0
@@ -101,7 +95,7 @@ def test_fetching_is_advised_if_a_dependency_can_mend_the_chart(url, action, wou
     assert ("--fetch" in omission.advice) == would_help, omission.advice
 
 
-def test_a_second_copy_of_an_object_is_counted(last_line):
+def test_a_second_copy_of_an_object_is_counted():
     """The check calls it NOT READ, so its last line counts it."""
     write({**OWN, "app/zz.yaml": workload("web", 3)})
 

@@ -7,6 +7,7 @@ import subprocess
 from pathlib import Path
 
 import pytest
+from support.harness.commands import run_command
 from unit.repository.repositories import ARGO, HELM, OWN, URL, chart, custom, needs_helm, read, workload, write
 
 from clusterproof.models.kubernetes.api.versions import DEFAULT_VERSION
@@ -22,12 +23,12 @@ spec: {maxUnavailable: 0, selector: {matchLabels: {app: shop-shop}}}
 """
 
 
-def test_a_chart_gets_the_version_of_the_model(run):
+def test_a_chart_gets_the_version_of_the_model():
     """A budget for only the default version blocks the drain, unless another version is set."""
     condition = f'{{{{ if semverCompare "~{DEFAULT_VERSION}" .Capabilities.KubeVersion.Version }}}}\n'
     assert read(chart(".") | {"templates/budget.yaml": f"{condition}{BUDGET}{{{{ end }}}}"}).pod_disruption_budgets
-    assert run(*CHECK, "-f", ".")[0] == 1
-    assert run(*CHECK, "-f", ".", "--set", "kubernetes_version=1.33")[0] == 0
+    assert run_command(*CHECK, "-f", ".").code == 1
+    assert run_command(*CHECK, "-f", ".", "--set", "kubernetes_version=1.33").code == 0
 
 
 # ---------------------------------------------------------------- lookup
@@ -36,31 +37,31 @@ HELPERS = {"templates/_helpers.tpl": ASKS + '\n{{- define "is.real" }}{{ include
 SECRET = 'apiVersion: v1\nkind: Secret\nmetadata: {name: key}\n# {{ lookup "v1" "Secret" "default" "key" }}\n'
 
 
-def test_a_budget_behind_lookup_is_named_as_missing(run):
+def test_a_budget_behind_lookup_is_named_as_missing():
     """The first screens of a check and of a drill name it, also through named templates."""
     write(chart(".") | HELPERS | {"templates/budget.yaml": f'{{{{ if include "is.real" . }}}}\n{BUDGET}{{{{ end }}}}'})
     said = "Helm's `lookup` finds nothing, which may leave out the PodDisruptionBudget of templates/budget.yaml in"
-    code, text = run(*CHECK, "-f", ".")
-    assert (code, f"assumed {said}" in text, "may change" in text) == (0, True, False), text
-    assert f"Assumed: {said}" in run("drill", "-f", ".", "--event", "rollout", "--cores", "1")[1]
+    ran = run_command(*CHECK, "-f", ".")
+    assert (ran.code, f"assumed {said}" in ran.said, "may change" in ran.said) == (0, True, False), ran.said
+    assert f"Assumed: {said}" in run_command("drill", "-f", ".", "--event", "rollout", "--cores", "1").said
 
 
-def test_an_object_of_a_packed_subchart_is_named(run):
+def test_an_object_of_a_packed_subchart_is_named():
     """Under an alias too, and a subchart that is switched off is not."""
     asking = workload("db", '{{ if include "is.real" . }}3{{ else }}2{{ end }}')
     write(chart("../db", "db") | {"../db/templates/web.yaml": asking} | {f"../db/{k}": v for k, v in HELPERS.items()})
     subprocess.run(["helm", "package", "../db", "-d", "charts"], check=True, capture_output=True)
     write(chart(".", more="dependencies: [{name: db, version: 1.0.0, alias: store, condition: store.enabled}]"))
-    assert "which may change db and Service db. The cluster" in run(*CHECK, "-f", ".")[1]
+    assert "which may change db and Service db. The cluster" in run_command(*CHECK, "-f", ".").said
     write({"values.yaml": "{web: {replicas: 1}, store: {enabled: false}}"})
-    assert "lookup" not in run(*CHECK, "-f", ".", "-v")[1]
+    assert "lookup" not in run_command(*CHECK, "-f", ".", "-v").said
 
 
-def test_passwords_and_unused_helpers_stay_off_the_first_screen(run):
+def test_passwords_and_unused_helpers_stay_off_the_first_screen():
     """A Secret is named only with -v, and a named template that nothing includes is not."""
     write(chart(".") | HELPERS | {"templates/secret.yaml": SECRET})
-    assert "lookup" not in run(*CHECK, "-f", ".")[1]
-    assert "finds no earlier passwords, which may change Secret key" in run(*CHECK, "-f", ".", "-v")[1]
+    assert "lookup" not in run_command(*CHECK, "-f", ".").said
+    assert "finds no earlier passwords, which may change Secret key" in run_command(*CHECK, "-f", ".", "-v").said
 
 
 # ---------------------------------------------------------------- revisions
@@ -127,12 +128,12 @@ def test_only_an_upgrade_by_helm_raises_the_revision(change, deployer, restarts)
     ],
     ids=["check", "check file", "explore"],
 )
-def test_a_bound_on_time_stops_a_renderer(run, words, bounds, monkeypatch):
+def test_a_bound_on_time_stops_a_renderer(words, bounds, monkeypatch):
     """A program that never ends gives exit code 3, and is gone afterwards."""
     monkeypatch.setattr("clusterproof.checker.answering.preparing.GRACE_SECONDS", 0.5)
     write({"clusterproof.yaml": f"sources: [{{command: 'echo $$ > pid; exec sleep 3600'}}]\n{bounds}"})
-    code, text = run(*words, "--run-commands")
-    assert (code, "the bound of 1 seconds ended" in text) == (3, True), text
+    ran = run_command(*words, "--run-commands")
+    assert (ran.code, "the bound of 1 seconds ended" in ran.said) == (3, True), ran.said
     for file in Path().glob("pid"):  # a slow machine may not even start it
         with pytest.raises(ProcessLookupError):
             os.kill(int(file.read_text()), 0)
