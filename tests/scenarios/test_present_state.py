@@ -107,6 +107,19 @@ def test_a_pod_that_has_just_started_is_not_unhealthy(tmp_path, second, event, c
 
 
 @pytest.mark.slow
+@pytest.mark.parametrize("nodes", [NODES, ()], ids=["with nodes", "without"])
+@pytest.mark.parametrize(("kind", "owner"), [("Deployment", "ReplicaSet"), ("StatefulSet", "StatefulSet")])
+def test_a_new_pod_has_the_causes_of_a_ready_one(tmp_path, nodes, kind, owner):
+    """The loss of its worker is blamed on the manifest, and not on the health of the pod."""
+    pods = pod("web-0", "n1", owner=owner), pod("web-0", "n1", owner=owner, ready=False, age=3)
+
+    ready, new = (drill(tmp_path, [*nodes, *workload("web", 1, kind), each], "--event=worker-lost") for each in pods)
+
+    assert new.cell("web", "worker-lost") == ready.cell("web", "worker-lost")
+    assert [each["code"] for each in new.data["causes"]] == [each["code"] for each in ready.data["causes"]] != []
+
+
+@pytest.mark.slow
 @pytest.mark.parametrize(("age", "status"), [(HOUR, "True"), (3, "Unknown")], ids=["old", "on a dead node"])
 def test_a_pod_that_will_not_become_ready_is_not_starting(tmp_path, age, status):
     """Its Service is broken, even if a replacement would run some minutes later."""
@@ -177,9 +190,7 @@ def test_one_namespace_does_not_answer_for_a_whole_node(tmp_path: Path) -> None:
 
 
 @pytest.mark.slow
-def test_a_note_says_which_namesake_it_means(
-    tmp_path: Path,
-) -> None:
+def test_a_note_says_which_namesake_it_means(tmp_path: Path) -> None:
     """Staging and production often have the same names."""
     staging = [each | {"metadata": each["metadata"] | {"namespace": "staging"}} for each in (*WEB, CRASHING)]
 
@@ -278,9 +289,7 @@ def test_the_request_that_ends_an_outage_is_proposed(tmp_path: Path) -> None:
 
 
 @pytest.mark.slow
-def test_a_stuck_drain_comes_with_its_commands(
-    tmp_path: Path,
-) -> None:
+def test_a_stuck_drain_comes_with_its_commands(tmp_path: Path) -> None:
     """The answer names the node, and the time of the state."""
     found = drill(tmp_path, [*NODES, *WEB, CRASHING, budget("web", BLOCKED, minAvailable=1)], "--node=n1", "-v")
 
@@ -420,9 +429,7 @@ def test_a_service_that_is_down_can_be_accepted(tmp_path: Path) -> None:
 
 
 @pytest.mark.slow
-def test_a_crashing_pod_is_to_be_repaired(
-    tmp_path: Path,
-) -> None:
+def test_a_crashing_pod_is_to_be_repaired(tmp_path: Path) -> None:
     """Accepting its outages would also hide those of a later crash."""
     found = drill(tmp_path, [*NODES, *WEB, CRASHING], "--event=container-crash", "-v")
 

@@ -105,9 +105,8 @@ def _of_workload(workload: Workload, about: str, present: Present) -> Iterator[C
     status = present.status.workloads.get(identity)
     if status is None and not real.all_pods and present.status.inventory.is_complete("Pod", identity[1]):
         wanted = missing = present.status.sizes.get(identity, 0)  # its controller has made no pod at all
-    is_stranded = any(each.node in present.dead_nodes for each in real.pods)
     has_stuck_rollout = status is not None and (status.cannot_create_pods or (status.is_past_deadline and real.old))
-    if missing and (stuck or not (real.is_catching_up or is_stranded)):
+    if missing and (stuck or not (real.is_catching_up or real.is_stranded)):
         codes = ("down-now", *NOT_READY_CODES) if missing >= wanted else NOT_READY_CODES
         yield found(codes=codes, text=f"{about} has {wanted - missing} of {counted(wanted, 'pod')} ready{why}.")
     elif has_stuck_rollout or (stuck and real.old):

@@ -89,6 +89,7 @@ class Observer:
             broken=broken,
             unscheduled=frozenset(each.name for each in faulty if not each.node),
             overdue=frozenset(each.name for each in all_pods if is_overdue(each, self.taken)),
+            is_stranded=any(each.node in self.dead_nodes for each in others),
             failing=failing,
             unlisted=unlisted,
             is_refused=counted is not None and counted.cannot_create_pods and existing < wanted,

@@ -38,6 +38,8 @@ class RealWorkload:
     """The names of the pods that find no node."""
     overdue: frozenset[str] = frozenset()
     """The names of the pods that are still terminating long after their grace period."""
+    is_stranded: bool = False
+    """Whether a pod without a replacement is on a node that is down."""
     failing: int = 0
     """How many of the missing pods are broken. Their replacements fail, too."""
     unlisted: int = 0
@@ -64,6 +66,11 @@ class RealWorkload:
         """Whether some pod is starting or leaving, and none is stuck. Its controller may make further pods then."""
         is_stuck = self.broken or self.unscheduled or self.overdue or self.is_refused
         return not is_stuck and any(each.name not in self.healthy and not each.has_ended for each in self.all_pods)
+
+    @property
+    def is_starting(self) -> bool:
+        """Whether it is catching up, and nothing shows that a pod would fail."""
+        return self.is_catching_up and not (self.is_stranded or self.failing or self.cannot_start)
 
     @property
     def is_failing(self) -> bool:
@@ -128,13 +135,10 @@ class Present:
 
     def is_starting(self, workload: str) -> bool:
         """Whether a workload lacks healthy pods only because its pods have just started."""
-        if not self.is_failing(workload):
-            return False
-        real = self.workloads[workload]
-        return real.is_catching_up and self.dead_nodes.isdisjoint(real.nodes)
+        return self.is_failing(workload) and self.workloads[workload].is_starting
 
     def is_failing(self, workload: str) -> bool:
-        """Whether the simulation lets pods of a workload fail."""
+        """Whether a workload begins the simulation worse off than its manifest says."""
         return self.is_exact and workload in self.workloads and self.workloads[workload].is_failing
 
 
