@@ -7,6 +7,7 @@ import os
 import re
 import secrets
 import signal
+from collections import Counter
 from collections.abc import Iterator
 from functools import cache, partial
 from pathlib import Path
@@ -16,6 +17,7 @@ from hypothesis import find, is_hypothesis_test, seed, settings
 from hypothesis.internal.conjecture import providers
 from hypothesis.strategies import none
 from support.harness.checkout import Checkout
+from support.harness.costs import CostRecorder, function_of, recorded_costs
 from support.harness.effort import FACTORS, SEED_VARIABLE, USUAL_EXAMPLES, is_thorough, run_seed
 from support.harness.frame_stack import call_in_a_large_block
 
@@ -43,8 +45,15 @@ SLOW = {"differential", "quality"}
 
 SLOW_FILE = re.compile(rb"^pytestmark = (\[\s*)?pytest\.mark\.slow\b", re.MULTILINE)
 
+WITH_OPERATORS = ("tests/unit/operators/", "tests/observed/test_confirmation.py")
+"""Tests that run code in a sandbox."""
+
 ABOUT_AUDITS = {"snapshots", "test_audit.py", "test_proof_basis.py"}
 """Tests that look at the audit of a proof, or at what is printed about it."""
+
+ABOUT_AUDITS_OF_EVENTS = {"test_recovery.py", "test_recovery_mistakes.py", "test_ways.py"}
+"""Tests in which the random runs after the proof of an event are what finds a wrong reduction.
+The profile `full` keeps those runs in all tests."""
 
 ABOUT_THE_MODEL = {"kubernetes", "test_high_availability.py", "test_reference_scenario.py", "test_scores.py"}
 """Tests of what Kubernetes does. Even the shortest audit takes a quarter of their time, so only `thorough` runs it."""
@@ -52,11 +61,14 @@ ABOUT_THE_MODEL = {"kubernetes", "test_high_availability.py", "test_reference_sc
 
 def pytest_addoption(parser: pytest.Parser) -> None:
     """Add the options of this suite."""
+    parser.addoption("--rewrite-costs", action="store_true", help="measure the slow tests, and write tests/costly.txt")
     parser.addoption("--rewrite-snapshots", action="store_true", help="write the golden files instead of comparing")
 
 
 def pytest_configure(config: pytest.Config) -> None:
-    """Draw a new seed for the profile `full`. The processes of xdist start later, and inherit it."""
+    """Record costs if asked to, and draw a seed for the profile `full`, which the later processes of xdist inherit."""
+    if config.getoption("--rewrite-costs"):
+        config.pluginmanager.register(CostRecorder())
     chosen = os.environ.get(SEED_VARIABLE)
     if chosen and not chosen.isdecimal():
         raise pytest.UsageError(f"{SEED_VARIABLE} is {chosen!r}; write a whole number, such as 42")
@@ -86,14 +98,30 @@ def pytest_ignore_collect(collection_path: Path, config: pytest.Config) -> bool 
     return _is_in_a_slow_folder(collection_path) or bool(SLOW_FILE.search(collection_path.read_bytes())) or None
 
 
-def pytest_collection_modifyitems(config: pytest.Config, items: list[pytest.Item]) -> None:
-    """Mark the tests of slow folders, give those with `@given` the seed of the run, and order the files."""
-    items.sort(key=lambda item: item.path.name != "test_ray.py")
+def pytest_collection_modifyitems(items: list[pytest.Item]) -> None:
+    """Mark the slow and the costly tests, give those with `@given` the seed of the run, and order the files."""
+    costs = recorded_costs()
     for item in items:
         if _is_in_a_slow_folder(item.path):
             item.add_marker(pytest.mark.slow)
+        if function_of(item.nodeid) in costs and item.get_closest_marker("slow"):
+            item.add_marker(pytest.mark.costly)
         if run_seed() and is_hypothesis_test(getattr(item, "function", None)):
             seed(f"{run_seed()} {item.function.__name__}")(item.function)
+    _put_in_order(items, costs)
+
+
+def _put_in_order(items: list[pytest.Item], costs: dict[str, float]) -> None:
+    """Begin with the longest files, so that no core idles at the end. Operators leave an audit hook, so come last."""
+    of_files = Counter()
+    for name, seconds in costs.items():
+        of_files[name.partition("::")[0]] += seconds
+
+    def turn(item: pytest.Item) -> tuple[bool, float]:
+        file = item.nodeid.partition("::")[0]
+        return file.startswith(WITH_OPERATORS), -of_files[file]
+
+    items.sort(key=turn)
 
 
 @cache
@@ -109,19 +137,23 @@ def pytest_collection_finish() -> None:
 
 
 def pytest_runtest_setup(item: pytest.Item) -> None:
-    """Spare the test two costs of Python itself."""
+    """Spare the test the costs of Python's stack of frames and of its garbage collector."""
     item.runtest = partial(call_in_a_large_block, item.runtest)
     gc.set_threshold(*GC_THRESHOLDS)  # an earlier command may have set its own
+    if gc.get_count()[0] > GC_THRESHOLDS[0] // 10:
+        gc.collect(1)  # between two tests few objects are alive, so none are visited again and again
 
 
 @pytest.fixture(autouse=True)
 def _short_audit(request: pytest.FixtureRequest) -> Iterator[None]:
-    """End the audit after its first run, and ask no kernel: both take longer than the small checks of tests."""
+    """Cut the audits short, and ask no kernel: both take longer than the small checks of tests."""
     place = {request.path.name, request.path.parent.name}
     is_whole = is_thorough() or bool(ABOUT_AUDITS & place)
     with pytest.MonkeyPatch.context() as patch:
         if not is_whole:
             patch.setattr("clusterproof.checker.check.audit.steps_for", lambda _: 1)
+        if not (is_whole or ABOUT_AUDITS_OF_EVENTS & place or settings.get_current_profile_name() in FACTORS):
+            patch.setattr("clusterproof.checker.search.engines.termination.random_runs.MIN_STEPS", 1)
         if not is_whole and ABOUT_THE_MODEL & place:
             patch.setattr("clusterproof.checker.check.audit.audited", lambda result, *_: result)
         if not request.path.name.startswith("test_kernel") and not is_thorough():

@@ -28,7 +28,12 @@ def compare_worlds(compare: Compare, examples: int, workers: Sequence[int]) -> S
     seen = Seen()
 
     @for_drawn(
-        examples, worlds(PROPERTIES), st.sampled_from(workers), st.sampled_from([64, 96]), phases=[Phase.generate]
+        examples,
+        worlds(PROPERTIES),
+        st.sampled_from(workers),
+        st.sampled_from([64, 96]),
+        fixed_seed=1,
+        phases=[Phase.generate],
     )
     def each(plan: Any, workers: int, bits: int) -> None:
         compare(system_of(plan), workers, bits, seen)

@@ -131,8 +131,7 @@ class Comparison:
         files = sorted(traces.glob("*.json"))
         assert files or all(each["verdict"] != "REFUTED" for each in cells.values())
         for file in files:
-            code, text = run_command("replay", str(file))
-            assert code == 0, text
+            assert run_command("replay", str(file)).code == 0
             self.replayed += 1
 
 

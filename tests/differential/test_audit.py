@@ -24,7 +24,7 @@ def test_no_true_proof_is_contradicted(timed: bool) -> None:
     """What the reference engine proves, of any kind of property, survives an audit."""
     steps = []
 
-    @for_drawn(15, tables(timed=timed), fixed_seed=1)
+    @for_drawn(15, tables(timed=timed))
     def compare(table: Table) -> None:
         system = attrs.evolve(system_of(table), properties=properties_of(table))
         known = check_system(system, engine="reference", bounds=Bounds(states=2_000))

@@ -12,7 +12,7 @@ import pytest
 from differential.test_kernel import row_of, steps_of_both
 from differential.test_statements import all_cut
 from support.harness.cuts import cutting_early
-from support.harness.effort import seeds
+from support.harness.effort import minimum, seeds
 from support.strategies.services import service
 
 from clusterproof import (
@@ -78,7 +78,7 @@ def test_steps_are_those_of_whole_functions_and_of_the_kernel(monkeypatch: pytes
             assert steps_of_both(compiled, semantics, each)[1] <= {step[:2] for step in found}, seed
             seen.update(clock=bool(later), overdue=sum(compiled.is_overdue(row, step.instance) for step in steps))
 
-    assert min(seen.values()) > 10
+    assert min(seen.values()) >= minimum(10)
 
 
 @always

@@ -59,7 +59,7 @@ def unintended(cluster: Sequence[str], events: Sequence[str], folder: Path) -> l
     return [f"{one.results.event}: {one}" for one in failures if not any(each.excuses(one) for each in INTENDED)]
 
 
-@pytest.mark.parametrize("seed", sorted({*seeds(75), *JUST_STARTED}))
+@pytest.mark.parametrize("seed", seeds(75, *JUST_STARTED))
 def test_a_drawn_cluster_does_not_pass(seed, tmp_path):
     """The relation holds for a cluster with any features, in any state."""
     asked = crossed_from(Random(seed)).asked

@@ -128,7 +128,7 @@ def test_worlds():
     """All engines agree on systems that use the whole language, with every kind of answer among them."""
     seen: Counter[object] = Counter()
 
-    @for_drawn(200, worlds(PROPERTIES))
+    @for_drawn(800, worlds(PROPERTIES), fixed_seed=None)  # a smaller quarter lacks some kinds of answers
     def compare(plan):
         agree(system_of(plan), seen)
 

@@ -58,18 +58,13 @@ def verdicts(data: dict[str, Any]) -> dict[tuple[str, str], Any]:
         "one refuted",
     ],
 )
-def test_apart_and_together(
-    documents,
-    words,
-    tmp_path,
-    monkeypatch,
-):
+def test_apart_and_together(documents, words, tmp_path, monkeypatch):
     """Separate checks of workloads give the same verdicts as one common check, and traces of the same length."""
     monkeypatch.chdir(tmp_path)
     Path("k8s.yaml").write_text("---\n".join(documents))
     Path("drained.yaml").write_text(DRAINED)
     # With symmetry, a pod without any claim could get the verdict of an interchangeable pod.
-    words = [*words, "--symmetry", "off", "-v"]
+    words = [*words, "--symmetry", "off", "-v", "--cores=1"]
     apart = check(tmp_path, *words)
     assert "independent groups" in apart.out
     together = check(tmp_path, *words, "--slicing", "off")
@@ -107,13 +102,7 @@ def test_a_fault_strikes_at_a_moment_of_another_group(hanging, tmp_path):
 
 @pytest.mark.slow
 @pytest.mark.parametrize(("bound", "most"), [("MAX_PLACEMENTS", 0), ("MAX_STATES", 500)])
-def test_a_large_cluster_names_the_missing_moments(
-    bound,
-    most,
-    hanging,
-    tmp_path,
-    monkeypatch,
-):
+def test_a_large_cluster_names_the_missing_moments(bound, most, hanging, tmp_path, monkeypatch):
     """If the whole cluster is too large, the proofs of its groups stay, and the first screen says what they assume."""
     monkeypatch.setattr(separate_groups, bound, most)
     ran = check(tmp_path, *hanging)

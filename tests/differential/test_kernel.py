@@ -103,7 +103,7 @@ def verdicts_of(system: System[Any], **options: Any) -> dict[str, Verdict | None
 def test_the_verdicts_are_the_same() -> None:
     """The kernel and the engines agree on all kinds of properties, and each kind gets both verdicts."""
     seen = set()
-    for seed in seeds(30):
+    for seed in seeds(30, 8, 9, 12, 19):  # the named ones have the rare verdicts
         system = attrs.evolve(service(seed, actions=3), timing="timed" if seed % 4 else "untimed")
         if (holds := kernels_verdicts(system)) is not None:
             for engine in ("reference", "learned")[: 1 + seed % 2]:

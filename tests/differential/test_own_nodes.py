@@ -62,7 +62,7 @@ def test_the_labels_of_preferences_change_no_cell(tmp_path):
     """The cells are those under `own_nodes=off`, with all nodes and labels, and some searches are smaller."""
     verdicts, saved = set(), []
 
-    @for_drawn(15, preferring(), phases=[Phase.generate])
+    @for_drawn(15, preferring(), fixed_seed=6, phases=[Phase.generate])
     def agrees(asked):
         note(str(asked))
         cell, states = asked.cells(tmp_path)["Deployment/web"], states_in(tmp_path)

@@ -283,7 +283,7 @@ def test_reports_that_are_written_in_other_steps():
 
 def test_random_comparisons(monkeypatch):
     """What is kept about reports that others write, too, is true in all orders, and may be wrong without COMPARED."""
-    systems = [*map(comparison_traps.system_of_seed, seeds(50))]
+    systems = [*map(comparison_traps.system_of_seed, seeds(50, 33, 36))]  # the named ones need COMPARED
 
     assert [found for system in systems for found in mistakes(system)] == []
     monkeypatch.setattr(*COMPARED)
@@ -336,7 +336,7 @@ def compare(system: System[Any], seen: Counter[str]) -> None:
 def test_random_systems(systems, count, fewer):
     """Whatever is kept for random systems is true in all orders, and many answers need fewer states."""
     seen: Counter[str] = Counter()
-    for seed in seeds(count):
+    for seed in seeds(count, 29, 32):  # the named ones reduce phased systems, which is rare
         compare(systems.system_of_seed(seed), seen)
 
     assert seen["fewer states"] >= minimum(fewer)

@@ -88,27 +88,27 @@ def test_random_symmetric_graphs(about):
     If the reduced graph were not unfolded, some properties of all processes would get a wrong verdict.
     """
     met = Counter()
-    for source in map(random.Random, seeds(300)):
+    for source in map(random.Random, seeds(1_200)):
         system = SymmetricSystem.drawn(source)
         one = about == "one process"
         good, given = (about_one(source, 0) if one else about_all(source) for _ in range(2))
         renamings = renamings_of(system.processes, leaving=0 if one else None)
         compare(Quotient(system, system.states(), renamings, source.random() < 0.5, good, given), met)
 
-    assert min(met["proved"], met["rest"], met["loop"]) >= minimum(100)
-    assert met["proved by unfolding"] >= minimum(6)
+    assert min(met["proved"], met["rest"], met["loop"]) >= minimum(400)
+    assert met["proved by unfolding"] >= minimum(12)
     assert about == "one process" or met["labels would prove wrongly"] > 0
 
 
 def test_pools_that_hand_out_their_first_id():
     """If a pool hands out its first free id, no verdict is wrong, and few are undetermined."""
     met = Counter()
-    for source in map(random.Random, seeds(200)):
+    for source in map(random.Random, seeds(800)):
         system = SymmetricSystem.drawn(source, pools=True)
         renamings = renamings_of(system.processes)
         good, given = about_all(source), about_all(source)
         compare(Quotient(system, system.states(), renamings, source.random() < 0.5, good, given, commutes=False), met)
 
-    assert min(met["proved"], met["rest"], met["loop"]) >= minimum(40)
+    assert min(met["proved"], met["rest"], met["loop"]) >= minimum(160)
     assert met["proved by unfolding"] > 0
-    assert met[UNDETERMINED] < scaled(5)
+    assert met[UNDETERMINED] < scaled(20)

@@ -9,7 +9,7 @@ import attrs
 import pytest
 from hypothesis import given
 from hypothesis import strategies as st
-from support.harness.effort import for_drawn, minimum, repeated
+from support.harness.effort import for_drawn, minimum, repeated, run_seed, scaled
 from support.kubernetes import builder
 from support.kubernetes.recovery import compared, proof_of, systems_of
 from support.kubernetes.small_clusters import SmallCluster, small, small_clusters
@@ -183,8 +183,8 @@ def test_only_creations_and_evictions_wait_for_other_pods(workload: str, start: 
             readers.add(instance.action)
 
     compiled.observe = note
-    chance = random.Random(0)
-    for first in [*compiled.initial_rows()] * 5:
+    chance = random.Random(run_seed())
+    for first in [*compiled.initial_rows()] * scaled(5):
         row = first
         while steps := [each for each in compiled.steps(row).steps if each.row != row]:
             row = chance.choice(steps).row

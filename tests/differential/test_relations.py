@@ -35,10 +35,13 @@ TRIED = {
 }
 """The relation, its manifests, their number, and how many of them the relation must say something about."""
 
+FIXED_SEEDS = {"on_one_cluster-zones": 2, "with_large_quotas": 1}
+"""For the relations that say nothing about the first manifests of the shared seed."""
+
 
 @pytest.fixture(scope="module")
 def check(tmp_path_factory):
-    """Return the checker that all relations share. They have one seed, so that most of their first checks are known."""
+    """Return the checker that all relations share. Most have one seed, so that their first checks are known."""
     return Checker(tmp_path_factory.mktemp("relations"))
 
 
@@ -48,7 +51,8 @@ def test_a_relation_holds_on_drawn_manifests(check, name):
     relation, clusters, examples, fewest = TRIED[name]
     applied = set()
 
-    @for_drawn(examples, clusters, phases=[Phase.generate])  # a smaller seed gives no smaller cluster
+    # A smaller seed gives no smaller cluster, so nothing is shrunk.
+    @for_drawn(examples, clusters, fixed_seed=FIXED_SEEDS.get(name, 0), phases=[Phase.generate])
     def holds(drawn):
         note(str(drawn))
         assert check.table(drawn), check.report(drawn).text

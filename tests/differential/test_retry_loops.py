@@ -18,7 +18,7 @@ def disagreements(engine: str, *more_seeds: int, has_neighbour: bool = False) ->
     """Return the seeds and properties on which an engine differs from the kernel."""
     return [
         (seed, name)
-        for seed in (*seeds(10 if has_neighbour else 40), *more_seeds)
+        for seed in seeds(10 if has_neighbour else 40, *more_seeds)
         if (holds := kernels_verdicts(system := random_retries(seed, has_neighbour=has_neighbour))) is not None
         for name, verdict in verdicts_of(system, engine=engine, audit=False).items()
         if (verdict is not Verdict.REFUTED) != holds[name]

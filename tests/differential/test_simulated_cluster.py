@@ -173,7 +173,7 @@ def compare(seed: int) -> set[str]:
 @pytest.mark.slow
 def test_indexes_change_nothing() -> None:
     """Random clusters take the same steps, and have the same outages and rules, with and without the indexes."""
-    taken = set().union(*map(compare, seeds(8)))
+    taken = set().union(*map(compare, seeds(8, 3)))  # the named one has a preemption
 
     assert {"bind", "report_unschedulable", "nominate", "preempt", "evict", "partition_node"} <= taken
 

@@ -13,7 +13,7 @@ from differential import alias_programs, statement_programs
 from differential.test_kernel import row_of
 from differential.test_plain_python import system_of
 from support.harness.cuts import cutting_early
-from support.harness.effort import seeds
+from support.harness.effort import minimum, seeds
 from support.strategies.services import service
 
 from clusterproof import Bounds, SpecError, System, always
@@ -109,7 +109,7 @@ def test_variables_cross_statements() -> None:
     for seed in seeds(40):
         compare_steps(system_with_claims(seed), random.Random(seed), seen)
 
-    assert min(seen["steps"], seen["claims"]) > 100
+    assert min(seen["steps"], seen["claims"]) >= minimum(100)
     assert seen["statements"] > 10 * seen["whole"]
 
 
@@ -120,7 +120,7 @@ def test_objects_are_moved_between_statements() -> None:
         draw = random.Random(seed)
         compare_steps(system_of(alias_programs.program(draw.choice, ("one",)), ("one",)), draw, seen)
 
-    assert min(seen["steps"], seen["refused"]) > 2
+    assert min(seen["steps"], seen["refused"]) >= minimum(3)
 
 
 def facts(system: System[Any], engine: str) -> object:

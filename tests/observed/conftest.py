@@ -8,9 +8,12 @@ import pytest
 from observed.control_plane import ControlPlane, missing_programs
 
 
-@pytest.fixture(scope="session")
+@pytest.fixture(scope="module")
 def api_server(tmp_path_factory: pytest.TempPathFactory) -> Iterator[ControlPlane]:
-    """Return etcd and kube-apiserver without controllers; tests share them, so each uses namespaces of its own."""
+    """Return etcd and kube-apiserver without controllers; the tests of a file share them.
+
+    They end with the file, because an idle server takes CPU time, and closes its connections.
+    """
     if missing := missing_programs():
         pytest.skip(f"needs {', '.join(missing)} on the PATH (conda-forge: kubernetes-server, kubernetes-client, etcd)")
     control_plane = ControlPlane(tmp_path_factory.mktemp("control-plane") / "data")

@@ -184,10 +184,7 @@ def test_a_change_from_the_cluster(
     assert "takes shop.example.com" in capsys.readouterr().out
 
 
-def test_the_report_is_about_the_cluster(
-    api_server: ControlPlane,
-    log_in: LogIn,
-) -> None:
+def test_the_report_is_about_the_cluster(api_server: ControlPlane, log_in: LogIn) -> None:
     """A key in binaryData is not missing, an Ingress gives an address, and no line of kubectl's output is named."""
     log_in(api_server.kubeconfig)
 
@@ -224,10 +221,7 @@ def test_forbidden_workloads_are_omissions(api_server: ControlPlane, log_in: Log
     assert forbidden.isdisjoint({"Deployment", "PersistentVolume"})
 
 
-def test_without_any_right_the_advice_is_another_namespace(
-    api_server: ControlPlane,
-    log_in: LogIn,
-) -> None:
+def test_without_any_right_the_advice_is_another_namespace(api_server: ControlPlane, log_in: LogIn) -> None:
     """A user who may read no workload in the namespace of the context is told to name one."""
     log_in(api_server.guest_kubeconfig, BARE)
 

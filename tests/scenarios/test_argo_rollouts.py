@@ -40,7 +40,7 @@ def rollout(**fields: Any) -> Object:
 
 def test_a_budget_blocks_the_drain() -> None:
     """The finding names the Rollout, its fix is tried, and its trace replays."""
-    ran = run_on("check --event=upgrade --out=traces", rollout(replicas=2), budget(minAvailable=2))
+    ran = run_on("check --event=upgrade --out=traces --try-fixes=auto", rollout(replicas=2), budget(minAvailable=2))
 
     assert (ran.code, ran.cells["Rollout/web", "upgrade"]["shown"]) == (1, "REFUTED")
     assert "is PROVED for web" in ran.screen
@@ -115,7 +115,12 @@ def test_a_trace_of_0_5_leaves_it_out(monkeypatch: pytest.MonkeyPatch) -> None:
     """With the pods of the Rollout, the trace would begin in another state."""
     with monkeypatch.context() as earlier:
         earlier.setattr(inputs, "ROLLOUTS", {})
-        run_on("check --event=upgrade --out=traces", rollout(), workload("cart"), budget("cart", minAvailable=1))
+        run_on(
+            "check --event=upgrade --out=traces --try-fixes=auto",
+            rollout(),
+            workload("cart"),
+            budget("cart", minAvailable=1),
+        )
     path = min(Path("traces").glob("*.json"))
     trace = json.loads(path.read_text())
     assert main(["replay", str(path)]) != 0

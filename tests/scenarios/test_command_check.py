@@ -191,10 +191,7 @@ spec:
     ],
 )
 def test_the_size_of_the_nodes_is_shown_and_may_be_set(
-    size: tuple[str, ...],
-    shown: str,
-    verdict: str,
-    tmp_path: Path,
+    size: tuple[str, ...], shown: str, verdict: str, tmp_path: Path
 ) -> None:
     """The report shows the size of the nodes, which are large enough for all pods unless somebody says how large."""
     (tmp_path / "web.yaml").write_text(LARGE)

@@ -62,10 +62,7 @@ def checked(tmp_path_factory: pytest.TempPathFactory) -> Path:
 
 
 @pytest.fixture
-def kubectl(
-    checked: Path,
-    monkeypatch: pytest.MonkeyPatch,
-) -> Iterator[Callable[..., Ran]]:
+def kubectl(checked: Path, monkeypatch: pytest.MonkeyPatch) -> Iterator[Callable[..., Ran]]:
     """Return a function that runs the command in the directory of the traces."""
     monkeypatch.chdir(checked)
     yield partial(run_command, "kubectl")

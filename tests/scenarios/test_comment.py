@@ -59,10 +59,7 @@ def release(version: str) -> Files:
 
 
 @pytest.fixture
-def commented(
-    tmp_path: Path,
-    monkeypatch: pytest.MonkeyPatch,
-) -> Commented:
+def commented(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> Commented:
     """A function that runs the commands of the workflow on two versions, and returns the exit code and the comment."""
 
     def run(old: Files, new: Files, *for_check: str) -> tuple[int, str]:

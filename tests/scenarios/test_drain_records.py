@@ -326,9 +326,7 @@ def test_the_verdict_follows_from_the_pods(tmp_path: Path, name: str) -> None:
     assert words in report
 
 
-def test_every_pod_has_a_record(
-    tmp_path: Path,
-) -> None:
+def test_every_pod_has_a_record(tmp_path: Path) -> None:
     """Pods that kubectl skips have one, too, and a yes ends with its command."""
     static = changed(pod("etcd-n1", "n1", owner="Node"), annotations={"kubernetes.io/config.mirror": "1"})
 

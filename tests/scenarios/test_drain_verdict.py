@@ -19,9 +19,7 @@ QUOTA |= {"spec": {"hard": {"requests.memory": "1Gi"}}}
 
 
 @pytest.fixture
-def ask(
-    tmp_path: Path,
-) -> Ask:
+def ask(tmp_path: Path) -> Ask:
     """Return a function that gives the exit code and the report, in one line."""
 
     def asked(objects: list[Object], *words: str, nodes: tuple[Object, ...] = NODES) -> tuple[int, str]:

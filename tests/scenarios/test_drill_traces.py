@@ -18,10 +18,7 @@ TRACE = "out/worker-lost-1.itf.json"
 
 
 @pytest.fixture(autouse=True)
-def drilled(
-    tmp_path: Path,
-    monkeypatch: pytest.MonkeyPatch,
-) -> None:
+def drilled(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> None:
     """Write the trace of a lost worker with the only pod of web."""
     monkeypatch.chdir(tmp_path)
     Path("k8s.yaml").write_text(f"{workload('web')}---\n{service('web')}")

@@ -7,7 +7,7 @@ from pathlib import Path
 from typing import Any
 
 import pytest
-from support.harness.commands import run_command
+from support.harness.commands import Ran, run_command
 from support.kubernetes.builder import (
     Object,
     apart,
@@ -63,14 +63,19 @@ FLAWS = {
 }
 
 
-def explanation(folder: Path, objects: list[Object | str], keys: Object, name: str) -> Any:
-    """Return what a check with some keys in its file says about a refuted property."""
+def failing_check(folder: Path, objects: list[Object | str], keys: Object, name: str) -> Ran:
+    """Check a property with some keys in the check file."""
     (folder / "app.yaml").write_text(as_text(*objects))
     whole = {"manifests": ["app.yaml"], "faults": CALM, "properties": sorted({name, AVAILABLE}), **keys}
     (folder / "check.yaml").write_text(json.dumps(whole))
     ran = run_command("check", str(folder / "check.yaml"), "--cores=1", "--json", str(folder / "out.json"))
     assert ran.code == 1
-    found = ran.data["properties"]
+    return ran
+
+
+def explanation(folder: Path, objects: list[Object | str], keys: Object, name: str) -> Any:
+    """Return what such a check says about the refuted property."""
+    found = failing_check(folder, objects, keys, name).data["properties"]
     return next(each["trace"]["#meta"]["why"] for each in found if each["name"] == name and each["trace"])
 
 
@@ -108,10 +113,8 @@ def test_nothing_harmful_is_proposed(tmp_path: Path, objects: list[Object | str]
     assert not why.get("trial")
 
 
-def test_half_a_fix_names_what_it_cures(
-    tmp_path: Path,
-) -> None:
+def test_half_a_fix_names_what_it_cures(tmp_path: Path) -> None:
     """A data store gets no patch, so the trial claims a proof only for the other Service."""
-    ran = explanation(tmp_path, [app("cart"), app("redis")], CRASH, AVAILABLE)
+    ran = failing_check(tmp_path, [app("cart"), app("redis")], CRASH, AVAILABLE)
 
     assert "service-available is PROVED for Service cart, and no other" in ran.screen

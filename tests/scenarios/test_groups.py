@@ -88,9 +88,7 @@ def test_stopping_at_the_first() -> None:
     assert words["Deployment/web"] == ("UNDETERMINED", "stopped at the first refutation")
 
 
-def test_a_refutation_shortens_only_its_own_group(
-    monkeypatch: pytest.MonkeyPatch,
-) -> None:
+def test_a_refutation_shortens_only_its_own_group(monkeypatch: pytest.MonkeyPatch) -> None:
     """Without any time after a refutation, the next group is still proved."""
     monkeypatch.setattr(request, "MORE_SECONDS", 0.0)
     write(CANNOT, workload("web"))
@@ -102,9 +100,7 @@ def test_a_refutation_shortens_only_its_own_group(
     ]
 
 
-def test_a_limit_for_the_memory_of_all_processes(
-    monkeypatch: pytest.MonkeyPatch,
-) -> None:
+def test_a_limit_for_the_memory_of_all_processes(monkeypatch: pytest.MonkeyPatch) -> None:
     """Groups for which a share of the memory is not enough are checked again with all of it."""
     write(workload("web"), CANNOT)
     monkeypatch.setattr(parallel, "MIN_BYTES", 1)
@@ -131,10 +127,7 @@ def test_properties_by_name() -> None:
 @pytest.mark.parametrize(
     ("action", "verdict"), [("cordon: kind-worker", "PROVED"), ("delete: pod/web-a", "UNDETERMINED")]
 )
-def test_room_that_somebody_else_may_take(
-    action: str,
-    verdict: str,
-) -> None:
+def test_room_that_somebody_else_may_take(action: str, verdict: str) -> None:
     """Node capacity is not proved if a separately checked workload may need more room than its share.
 
     A node has 4 cores, which is room for two pods of each workload. A deleted pod stays there while it terminates,

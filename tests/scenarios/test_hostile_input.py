@@ -55,10 +55,7 @@ CHAIN = "a0: &a0 {x: 1}\n" + "".join(f"a{n}: &a{n} {'[' * 50}*a{n - 1}{']' * 50}
 
 
 @pytest.fixture
-def refused(
-    tmp_path: Path,
-    monkeypatch: pytest.MonkeyPatch,
-) -> Callable[..., str]:
+def refused(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> Callable[..., str]:
     """Return a function that runs a command, asserts that it is refused within seconds, and returns the line."""
     monkeypatch.chdir(tmp_path)
 

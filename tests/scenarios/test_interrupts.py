@@ -74,9 +74,7 @@ def verdicts(found) -> list[str]:
     return [each["verdict"] for each in found["cells"]]
 
 
-def test_planning_ends_without_a_check(
-    press,
-):
+def test_planning_ends_without_a_check(press):
     """Ctrl-C after the last group was planned is not lost."""
     steps = press("recovery.planning.excused_lines")
 
@@ -135,9 +133,7 @@ def test_a_late_signal_loses_no_report(press, stage):
     assert sorted(verdicts(check("--event upgrade", *BLOCKED).data)) == ["PROVED", "REFUTED"]
 
 
-def test_a_dropped_stage_is_named(
-    press,
-):
+def test_a_dropped_stage_is_named(press):
     """No reason of a verdict says that Ctrl-C came, so a warning does."""
     press("recovery.proving.joined_cells")
 

@@ -100,9 +100,7 @@ def test_explore_loses_each_zone(zones, wanted):
 
 
 @pytest.mark.parametrize("zones", ["", "aa"])
-def test_it_needs_described_zones(
-    zones,
-):
+def test_it_needs_described_zones(zones):
     """Assumed nodes and a single zone are refused with the label to give."""
     ran = ask(web(), workers(zones))
 

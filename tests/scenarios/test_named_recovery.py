@@ -122,7 +122,7 @@ def test_a_pod_without_room_needs_the_drain_of_its_own_group(allowed, wanted, tm
         objects, full_nodes.nodes(2), "--event=upgrade", f"--property={CONVERGE}", "--workload=web"
     )
 
-    assert (found.exit_code, full_nodes.cell_of(found)[0]) == wanted
+    assert (found.code, full_nodes.cell_of(found)[0]) == wanted
 
 
 @pytest.mark.slow
@@ -133,4 +133,4 @@ def test_convergence_answers_for_a_lost_worker(tmp_path, monkeypatch):
 
     found = full_nodes.checked([full_nodes.asking("web")], full_nodes.nodes(2), *words)
 
-    assert (found.exit_code, found.data["room"]["can_lose_a_worker"]) == (0, "yes")
+    assert (found.code, found.data["room"]["can_lose_a_worker"]) == (0, "yes")

@@ -79,10 +79,7 @@ def test_a_daemon_set_counts_only_on_the_other_workers(command, kind, monkeypatc
 
 
 @pytest.mark.parametrize(("command", "word"), [("check", "simulated, may wait"), (EXPLORE, "may wait")])
-def test_a_lost_zone(
-    command,
-    word,
-):
+def test_a_lost_zone(command, word):
     """Only a workload that is tied to its zone waits, and its cell still says that it is no proof."""
     Path("nodes.yaml").write_text(as_text(*(node(each, {ZONE: each}) for each in "ab")))
     words = f"{command} --event zone-lost --nodes nodes.yaml"

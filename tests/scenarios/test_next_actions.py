@@ -60,10 +60,12 @@ def test_overlaps_have_the_names_of_their_events() -> None:
     assert {*pairs.EVENTS} <= {each.name for each in EVENTS}
 
 
-@pytest.mark.parametrize(("command", "files"), [("check", ["a.html"]), ("drill --write-fixes=out", ["a.md", "a.html"])])
+@pytest.mark.parametrize(
+    ("command", "files"), [("check --try-fixes=auto", ["a.html"]), ("drill --write-fixes=out", ["a.md", "a.html"])]
+)
 def test_recreate_is_shown_as_two_diffs(command: str, files: list[str]) -> None:
     """The second diff removes what the first one adds, and no file is written that skips the first step."""
-    said = run_on(f"{command} --try-fixes=auto --event=rollout {FILES}", *WITH_DISK).screen
+    said = run_on(f"{command} --event=rollout {FILES}", *WITH_DISK).screen
 
     first, second = said.partition(FIRST_STEP)[2].split(SECOND_STEP)
     assert (f"+ strategy: {{{NO_SURGE}}}" in first, "type:" in first) == (True, False)

@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 from collections.abc import Iterator
+from functools import cache
 from pathlib import Path
 from typing import Any
 
@@ -80,10 +81,16 @@ def is_refused(manifest: Any) -> bool:
     return False
 
 
+@cache
+def refused_objects() -> str:
+    """Return the YAML of the objects that are refused because of a planted password."""
+    return yaml.dump_all(filter(is_refused, planted_objects()), Dumper=yaml.CSafeDumper)
+
+
 @pytest.mark.parametrize("command", ["check", "drill"])
 def test_in_each_field_of_each_kind(command):
     """Each field of a valid object of each kind is replaced in turn."""
-    Path("planted.yaml").write_text(yaml.safe_dump_all(filter(is_refused, planted_objects())))
+    Path("planted.yaml").write_text(refused_objects())
     Path("web.yaml").write_text(app("web"))
 
     text = outputs(command, "-f", "planted.yaml", "-f", "web.yaml", "--event", "container-crash")

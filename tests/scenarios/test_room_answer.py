@@ -68,18 +68,18 @@ def test_sentence(name: str) -> None:
     """The screen and the JSON have the answer that the cells allow."""
     objects, words, answer, start, further = CASES[name]
 
-    _, screen, data = checked(objects, nodes(2), *words)
+    ran = checked(objects, nodes(2), *words)
 
-    text = data["room"]["text"]
+    text = ran.data["room"]["text"]
     assert text.startswith(start)
     assert further in text
-    assert data["room"]["can_lose_a_worker"] == answer
-    assert screen.startswith(re.sub(r"\b[A-Z]\w+/", "", text))  # with short names
+    assert ran.data["room"]["can_lose_a_worker"] == answer
+    assert ran.screen.startswith(re.sub(r"\b[A-Z]\w+/", "", text))  # with short names
 
 
 def test_it_comes_first_everywhere() -> None:
     """The full report and the page begin with it, too, and say that only the manifests' pods were counted."""
-    _, screen, _ = checked([WEB], nodes(2), "-v", "--html=out.html")
+    screen = checked([WEB], nodes(2), "-v", "--html=out.html").screen
 
     assert screen.startswith(YES)
     assert " only the " in screen.partition("properties")[0].lower()
@@ -88,12 +88,12 @@ def test_it_comes_first_everywhere() -> None:
 
 def test_the_margin_holds() -> None:
     """The margin is on the screen and in the JSON, and the pods recover with that much more."""
-    _, screen, data = checked([asking("web", "800m"), asking("mail", "800m")], nodes(2))
+    ran = checked([asking("web", "800m"), asking("mail", "800m")], nodes(2))
 
-    assert screen.startswith(
+    assert ran.screen.startswith(
         f"{YES}, even if resource requests grow by 25%. The capacity check counts only the 2 pods of the manifests"
     )
-    assert data["room"]["margin"] == {"percent": 25, "in_every_placement": True}
+    assert ran.data["room"]["margin"] == {"percent": 25, "in_every_placement": True}
     assert [checked([asking("web", cpu), asking("mail", cpu)], nodes(2)).code for cpu in (1, "1040m")] == [0, 1]
 
 
@@ -101,11 +101,14 @@ def test_it_names_what_was_counted() -> None:
     """Other pods, closed nodes and the size of autoscaled workloads are in the text and in the JSON."""
     workers = [*nodes(2), *nodes(1, "old", unschedulable=True), dumps.pod("other-a", "node-1", cpu="100m")]
 
-    _, screen, data = checked([asking("web", "100m"), autoscaler(2, 3)], workers, "--set=autoscaled=max")
+    ran = checked([asking("web", "100m"), autoscaler(2, 3)], workers, "--set=autoscaled=max")
 
-    assert "the 3 pods of the checked workloads, with autoscaled workloads at their largest size, and 1 other" in screen
-    assert "old-1 accepts no new pods." in screen
-    counts = [data["room"][key] for key in ("workers", "closed", "own_pods", "other_pods", "size", "has_placement")]
+    assert (
+        "the 3 pods of the checked workloads, with autoscaled workloads at their largest size, and 1 other"
+        in ran.screen
+    )
+    assert "old-1 accepts no new pods." in ran.screen
+    counts = [ran.data["room"][key] for key in ("workers", "closed", "own_pods", "other_pods", "size", "has_placement")]
     assert counts == [3, ["old-1"], 3, 1, "max", True]
 
 
@@ -119,18 +122,18 @@ def test_room_from_one_placement_is_no_plain_yes() -> None:
         *small,
     ]
 
-    _, screen, data = checked(objects, nodes(3))
+    ran = checked(objects, nodes(3))
 
-    assert screen.startswith("You can lose any one of 3 workers while the pods are where the dump shows them")
-    assert data["room"]["can_lose_a_worker"] == "yes, but"
+    assert ran.screen.startswith("You can lose any one of 3 workers while the pods are where the dump shows them")
+    assert ran.data["room"]["can_lose_a_worker"] == "yes, but"
 
 
 def test_a_single_worker() -> None:
     """No pod has to recover without the only worker, which is no reason to say yes."""
-    code, screen, _ = checked([WEB, workload("agent", kind="DaemonSet")], nodes(1))
+    ran = checked([WEB, workload("agent", kind="DaemonSet")], nodes(1))
 
-    assert code == 0
-    assert screen.startswith("You cannot lose your only worker")
+    assert ran.code == 0
+    assert ran.screen.startswith("You cannot lose your only worker")
 
 
 def test_a_random_search_says_no_yes() -> None:

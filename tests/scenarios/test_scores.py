@@ -48,9 +48,7 @@ def check(scheduler: str, spec: str, further: str = "") -> Ran:
 
 
 @pytest.mark.parametrize("spec", [APART, SPREAD, ""], ids=["preferred anti-affinity", "ScheduleAnyway", "as it comes"])
-def test_scores_keep_replicas_apart(
-    spec: str,
-) -> None:
+def test_scores_keep_replicas_apart(spec: str) -> None:
     """With scores, a Service survives the crash of one node, because preferences or constraints keep its replicas
     apart.
     """
@@ -81,9 +79,7 @@ def test_replicas_that_prefer_company() -> None:
 
 
 @pytest.mark.parametrize("scheduler", ["highest-score", "any-feasible-node"])
-def test_scores_do_not_help_where_one_node_is_left(
-    scheduler: str,
-) -> None:
+def test_scores_do_not_help_where_one_node_is_left(scheduler: str) -> None:
     """If a drain leaves only one node, both replicas may be lost with it, with and without scores."""
     ran = check(scheduler, APART, DRAINED)
     (found,) = ran.data["properties"]

@@ -152,9 +152,8 @@ def test_an_alarm_names_the_field(tmp_path, capsys):
     ]
     file = tmp_path / "redis.yaml"
     file.write_text("\n---\n".join(text for text in documents if any(f"\n  {name}" in text for name in redis)))
-    main(
-        ["check", "-f", str(file), "--workers", "2", "--fault", "crash-container=0", "--property", "replicas-converge"]
-    )
+    no_faults = "--fault=crash-container=0", "--fault=stop-control-plane=0"
+    main(["check", "-f", str(file), "--workers=2", *no_faults, "--property=replicas-converge", "--cores=1"])
     text = " ".join(capsys.readouterr().out.split())
 
     assert "REFUTED replicas-converge Deployment/argocd-redis-ha-haproxy, StatefulSet/argocd-redis-ha-server" in text

@@ -26,17 +26,17 @@ PAIR = [asking("web"), asking("mail")]
 
 def test_one_finding_with_a_fix_that_works() -> None:
     """Two workloads share one finding, and the node that its trial adds really mends the cluster."""
-    code, screen, data = checked(PAIR, nodes(2, "main"), TRY, "--html=out.html")
+    ran = checked(PAIR, nodes(2, "main"), TRY, "--html=out.html")
 
-    assert (code, screen.count("REFUTED replicas-converge")) == (1, 1)
-    assert "fix Add 1 node like main-1 to the pool main. tried With this change" in screen
-    assert "replicas-converge is PROVED for web and mail" in screen
-    assert "lower" not in screen.lower()
+    assert (ran.code, ran.screen.count("REFUTED replicas-converge")) == (1, 1)
+    assert "fix Add 1 node like main-1 to the pool main. tried With this change" in ran.screen
+    assert "replicas-converge is PROVED for web and mail" in ran.screen
+    assert "lower" not in ran.screen.lower()
     assert Path("out.html").read_text().count('"title":"replicas-converge · ') == 1
-    [shortage] = data["shortages"]
+    [shortage] = ran.data["shortages"]
     assert sorted(shortage["objects"]) == ["Deployment/mail", "Deployment/web"]
     assert (shortage["resources"], shortage["enough"]) == (["cpu"], [{"like": "main-1", "number": 1}])
-    assert [each["codes"] for each in data["findings"]] == [["unschedulable"]] * 2
+    assert [each["codes"] for each in ran.data["findings"]] == [["unschedulable"]] * 2
     assert checked(PAIR, nodes(3, "main")).code == 0
 
 
@@ -44,7 +44,7 @@ def test_the_number_of_nodes_is_found() -> None:
     """The pods need one more node to start, and a second one to survive a loss."""
     pods = [asking("web", replicas=3)]
 
-    _, screen, _ = checked(pods, nodes(2), TRY)
+    screen = checked(pods, nodes(2), TRY).screen
 
     assert screen.startswith(
         "Even before a worker is lost, 1 pod may not fit on any node. The cluster needs 2 more nodes like"
@@ -56,7 +56,7 @@ def test_a_trial_that_is_cut_short_gives_a_lower_bound(monkeypatch: pytest.Monke
     """If one node is too few and no check is left for two, these are advised as untried."""
     monkeypatch.setattr(check_trials.Trials, "_obstacle", lambda self: "no time" if self.results else "")
 
-    _, screen, _ = checked([asking("web", replicas=3)], nodes(2, "a"), TRY)
+    screen = checked([asking("web", replicas=3)], nodes(2, "a"), TRY).screen
 
     assert "The pool a needs at least 2 more nodes like a-1" in screen
     assert "fix Add 2 nodes like a-1 to the pool a. tried This change could not be tried: no time" in screen
@@ -66,21 +66,21 @@ def test_each_event_gets_its_own_trial() -> None:
     """The nodes for a lost worker are not counted up by another event, which the trial says it has left out."""
     pods = [asking("web", replicas=2), budget(minAvailable=2)]
 
-    _, screen, data = checked(pods, nodes(2), "--event=worker-lost", "--event=upgrade", TRY)
+    ran = checked(pods, nodes(2), "--event=worker-lost", "--event=upgrade", TRY)
 
-    assert [each["enough"] for each in data["shortages"]] == [[{"like": "node-1", "number": 1}]]
-    assert "is PROVED for web. The trial covered only worker-lost." in screen
+    assert [each["enough"] for each in ran.data["shortages"]] == [[{"like": "node-1", "number": 1}]]
+    assert "is PROVED for web. The trial covered only worker-lost." in ran.screen
 
 
 def test_pools_stay_apart() -> None:
     """Each pool that is too small has its own finding and its own fix."""
     pods = [asking("web", replicas=2, pool="main"), asking("train", replicas=2, pool="gpu")]
 
-    _, screen, data = checked(pods, [*nodes(2, "main"), *nodes(2, "gpu")])
+    ran = checked(pods, [*nodes(2, "main"), *nodes(2, "gpu")])
 
-    found = {each["pool"]: (each["objects"], each["like"]) for each in data["shortages"]}
+    found = {each["pool"]: (each["objects"], each["like"]) for each in ran.data["shortages"]}
     assert found == {"main": (["Deployment/web"], "main-1"), "gpu": (["Deployment/train"], "gpu-1")}
-    assert "There is another finding." in screen
+    assert "There is another finding." in ran.screen
 
 
 def test_a_new_node_has_its_daemons() -> None:
@@ -88,19 +88,19 @@ def test_a_new_node_has_its_daemons() -> None:
     agent = workload("agent", requests(cpu=1), kind="DaemonSet")
     workers = [*nodes(1, "a", unschedulable=True), node("a-2", {"pool": "a"}, {"cpu": 2})]
 
-    _, screen, data = checked([agent, asking("web", 1, 3)], workers, "--event=container-crash", TRY)
+    ran = checked([agent, asking("web", 1, 3)], workers, "--event=container-crash", TRY)
 
-    [shortage] = [each for each in data["shortages"] if "Deployment/web" in each["objects"]]
+    [shortage] = [each for each in ran.data["shortages"] if "Deployment/web" in each["objects"]]
     assert [each["closed"] for each in shortage["nodes"]] == ["cordoned", ""]
     assert shortage["enough"] == [{"like": "a-2", "number": 2}]
-    assert "untried Alternatively, uncordon a-1" in screen
+    assert "untried Alternatively, uncordon a-1" in ran.screen
 
 
 def test_the_daemons_of_a_dump_count_on_old_and_new_nodes() -> None:
     """A node has its real size, and a new one has only the room that a DaemonSet outside the manifests leaves."""
     agents = [dumps.pod(f"agent-{n}", f"node-{n}", owner="DaemonSet", cpu="1") for n in (1, 2)]
 
-    _, _, data = checked([asking("web", 1, 3)], [*nodes(2), *agents], TRY)
+    data = checked([asking("web", 1, 3)], [*nodes(2), *agents], TRY).data
 
     [shortage] = data["shortages"]
     assert {each["size"]["cpu"] for each in shortage["nodes"]} == {2000}
@@ -112,7 +112,7 @@ def test_a_group_that_is_searched_alone_shows_the_real_nodes() -> None:
     """Its search needs neither the label of the pool nor the last half of a core, but the report has both."""
     workers = [node(name, {"pool": "main"}, {"cpu": "2500m"}) for name in ("a", "b")]
 
-    _, screen, _ = checked([asking("web", replicas=2)], workers)
+    screen = checked([asking("web", replicas=2)], workers).screen
 
     assert screen.startswith("Losing a worker of the pool main")
     assert "with 0.5 of 2.5 cores free" in screen
@@ -120,16 +120,16 @@ def test_a_group_that_is_searched_alone_shows_the_real_nodes() -> None:
 
 def test_no_node_helps_a_pod_that_is_too_large() -> None:
     """More nodes of the same size are no advice for a pod that is larger than each."""
-    _, screen, data = checked([asking("web", 3)], nodes(2))
+    ran = checked([asking("web", 3)], nodes(2))
 
-    assert "No node that web may use has enough CPU left" in screen
-    assert "Lower spec.template.spec.containers[].resources.requests.cpu" in screen
-    assert data["shortages"][0]["like"] == ""
+    assert "No node that web may use has enough CPU left" in ran.screen
+    assert "Lower spec.template.spec.containers[].resources.requests.cpu" in ran.screen
+    assert ran.data["shortages"][0]["like"] == ""
 
 
 def test_no_node_helps_the_pod_of_a_daemon_set() -> None:
     """It can only run on its own node, so the advice is neither a node nor another node affinity."""
-    _, screen, _ = checked([workload("agent", requests(cpu=3), kind="DaemonSet")], nodes(2), "-v")
+    screen = checked([workload("agent", requests(cpu=3), kind="DaemonSet")], nodes(2), "-v").screen
 
     assert "DaemonSet/agent: Set spec.template.spec.priorityClassName" in screen
     assert "remove" not in screen.lower()
@@ -153,7 +153,7 @@ def test_devices_and_places_run_out() -> None:
 )
 def test_a_surge_pod_gets_the_cheaper_fix(replicas: int, fix: str) -> None:
     """A rollout stops an old pod first, unless that costs an outage."""
-    _, screen, _ = checked([asking("web", replicas=replicas)], nodes(replicas), "--event=rollout", TRY)
+    screen = checked([asking("web", replicas=replicas)], nodes(replicas), "--event=rollout", TRY).screen
 
     assert fix in screen.partition(" fix ")[2].partition(" tried ")[0]
     assert "replicas-converge is PROVED for web" in screen
@@ -162,17 +162,17 @@ def test_a_surge_pod_gets_the_cheaper_fix(replicas: int, fix: str) -> None:
 
 def test_a_drain_that_waits_for_room() -> None:
     """A budget that waits for a pod without room belongs to the shortage."""
-    _, screen, data = checked([asking("web", 1, 4), budget()], nodes(2), "--event=upgrade", TRY)
+    ran = checked([asking("web", 1, 4), budget()], nodes(2), "--event=upgrade", TRY)
 
-    assert len(data["shortages"]) == screen.count(" expected ") == 1
-    assert data["shortages"][0]["enough"] == [{"like": "node-1", "number": 1}]
+    assert len(ran.data["shortages"]) == ran.screen.count(" expected ") == 1
+    assert ran.data["shortages"][0]["enough"] == [{"like": "node-1", "number": 1}]
 
 
 def test_another_flaw_is_no_harm_of_the_new_node() -> None:
     """A workload that the run leaves out, and that fails anyway, does not count against the fix."""
     stuck = asking("stuck", 0, pool="none")
 
-    _, screen, _ = checked([asking("web", replicas=2), stuck], nodes(2), TRY, "--workload=web")
+    screen = checked([asking("web", replicas=2), stuck], nodes(2), TRY, "--workload=web").screen
 
     assert "replicas-converge is PROVED for web" in screen
 

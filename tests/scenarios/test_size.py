@@ -40,10 +40,7 @@ SETTING = "large_searches: simulate"
 
 
 @pytest.fixture
-def check(
-    tmp_path,
-    monkeypatch,
-):
+def check(tmp_path, monkeypatch):
     """Return a function that checks some objects through a check file, with a small allowance."""
     monkeypatch.chdir(tmp_path)
     monkeypatch.setattr(large_searches, "MAX_STATES", ALLOWANCE)

@@ -71,7 +71,7 @@ def run_command(*words: str) -> Ran:
     with redirect_stdout(streams[0]), redirect_stderr(streams[1]):
         code = main(words)
     out, err = (each.buffer.getvalue().decode() for each in streams)
-    _LOG.info("clusterproof %s exited with %d\n%s%s", shlex.join(words), code, out, err)
+    _LOG.info("clusterproof %a exited with %d\n%s%s", shlex.join(words), code, out, err)
     if target == "-":
         return Ran(code, out, err, out)
     if _version_of(target) in (None, earlier):  # the file of an earlier command is not the answer of this one

@@ -60,10 +60,10 @@ def minimum(full: int) -> int:
     return ceil(full / 4) + _further(full) // 3
 
 
-def seeds(full: int) -> list[int]:
-    """Return a seed for each case of this run."""
+def seeds(full: int, *named: int) -> list[int]:
+    """Return a seed for each case of this run. named: those of every run, whose cases are rare or have once failed."""
     first_further = _quarter(full) + run_seed()
-    return [*range(_quarter(full)), *range(first_further, first_further + _further(full))]
+    return sorted({*range(_quarter(full)), *named, *range(first_further, first_further + _further(full))})
 
 
 def fixed(examples: int, **others: Any) -> settings:
@@ -78,10 +78,13 @@ def repeated(full: int, **others: Any) -> settings:
     return fixed(scaled(full), **others)
 
 
-def for_drawn(full: int, *strategies: SearchStrategy[Any], fixed_seed: int = 0, **others: Any) -> Callable[..., Any]:
+def for_drawn(
+    full: int, *strategies: SearchStrategy[Any], fixed_seed: int | None = 0, **others: Any
+) -> Callable[..., Any]:
     """Return a decorator like `given`, for a function inside a test that counts the kinds of its examples.
 
-    fixed_seed: that of the fixed quarter. Choose one with which each wanted kind occurs.
+    fixed_seed: that of the fixed quarter. Choose one with which each wanted kind occurs. With None, Hypothesis derives
+    it from the source of the function.
     others: Hypothesis settings.
     """
 

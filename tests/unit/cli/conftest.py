@@ -115,8 +115,6 @@ def bridge(here: Path) -> Path:
 
 
 @pytest.fixture
-def command(
-    here: Path,
-) -> Callable[..., Ran]:
+def command(here: Path) -> Callable[..., Ran]:
     """Return `run_command`, in an empty directory."""
     return run_command

@@ -27,9 +27,7 @@ ONE_POD = app("web", NGINX)
 
 
 @pytest.fixture
-def report(
-    tmp_path,
-):
+def report(tmp_path):
     """Return a function that drills manifests, and gives the JSON."""
 
     def run(text, *options):

@@ -186,8 +186,11 @@ def test_questions_need_a_terminal(monkeypatch, is_terminal):
     monkeypatch.setattr(sys, "stdin", io.StringIO("y\nmany\n6\n3\ny\n"))
     for stream in (sys.stdin, sys.stdout):
         monkeypatch.setattr(stream, "isatty", lambda: is_terminal)
-    found = written(SIDE)
+    write(SIDE)
 
+    assert main(["init"]) == 0
+
+    found = own_settings()
     assert ({"path": "tools/load/load.yaml"} in found["sources"]) is is_terminal
     assert found.get("scope") == ({"workers": 6, "zones": 3} if is_terminal else None)
     assert Path(".github").exists() is is_terminal

@@ -252,9 +252,7 @@ def release(server, needed):
 
 
 @needs_helm
-def test_remote_parts_are_fetched_except_for_forks(
-    server,
-):
+def test_remote_parts_are_fetched_except_for_forks(server):
     """The suggested command and the workflow fail for a flawed release, and pass for the mended one."""
     publish(server)
     screen = init(MAIN | release(server, 1))

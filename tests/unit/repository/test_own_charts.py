@@ -114,9 +114,7 @@ UNREAD = {
 
 
 @pytest.mark.parametrize("files", UNREAD.values(), ids=UNREAD)
-def test_the_defaults_do_not_stand_in(
-    files,
-):
+def test_the_defaults_do_not_stand_in(files):
     """If no single chart fits, the release is unread, and neither a guess nor `init` takes the chart as it is."""
     manifests = read(files)
     assert (replicas(manifests), [each[1:] for each in omitted(manifests)]) == ({}, [("prod", "remote")])
@@ -151,9 +149,7 @@ def test_other_charts_of_that_name_are_no_copies(files):
 
 
 @pytest.mark.parametrize("sources", [None, "[k8s]", "[k8s, {chart: charts/shop}]"])
-def test_the_values_of_production_decide_the_check(
-    sources,
-):
+def test_the_values_of_production_decide_the_check(sources):
     """A budget that only the release switches on refutes, its mended twin passes, and both name the assumption."""
     write(own() | ({"clusterproof.yaml": f"sources: {sources}"} if sources else {}))
     for unavailable, expected in ((0, 1), (1, 0)):

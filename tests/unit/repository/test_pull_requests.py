@@ -40,12 +40,12 @@ def change(drill):
         for side, own in (("old", files), ("new", files | edits)):
             write({f"../{side}/{name}": text for name, text in own.items() if text is not None})
         options = ("--fail-on", "breakage", "--placements", "0", "--json", "out.json")
-        code, text = drill("-f", "../new", "--from", "../old", *options, *words, event="change")
-        assert Path("out.json").exists(), text
+        ran = drill("-f", "../new", "--from", "../old", *options, *words, event="change")
+        assert Path("out.json").exists(), ran.said
         data = json.loads(Path("out.json").read_text())
         assert {each["path"] for each in data["change"]["files"]} == {*edits}
-        assert (data["exit_code"], "error[" in text) == (code, code != 0), text
-        return code, text, data
+        assert (data["exit_code"], "error[" in ran.said) == (ran.code, ran.code != 0), ran.said
+        return ran.code, ran.said, data
 
     return run
 

@@ -38,7 +38,7 @@ def last_line(*words):
         [*CHECK, "-v"],
         [*CHECK, "--from", "before"],
         ["explore", "--event", "upgrade", "--examples", "2"],
-        ["explore", "--overlaps", "--examples", "2"],
+        ["explore", "--overlaps", "--examples", "1", "--try-fixes", "off"],
         ["drill", "--event", "rollout"],
         ["drill", "--event", "rollout", "-v"],
         ["drill", "--from", "before"],

@@ -81,7 +81,7 @@ def change(drill):
 
     def text(files):
         write(files)
-        return drill("-f", "../new", "--from", "../old", event="change")[1]
+        return drill("-f", "../new", "--from", "../old", event="change").said
 
     return text
 

@@ -1,0 +1,57 @@
+"""The profiles draw what tests/README.md says, and the costly tests are those with the dearest cases."""
+
+from __future__ import annotations
+
+import pytest
+from hypothesis import settings
+from hypothesis import strategies as st
+from support.harness.costs import costly_among
+from support.harness.effort import FACTORS, SEED_VARIABLE, for_drawn, minimum, seeds
+
+
+def examples(full):
+    """Return the numbers that Hypothesis draws."""
+    drawn = []
+
+    @for_drawn(full, st.integers())
+    def keep(number):
+        drawn.append(number)
+
+    keep()
+    return drawn
+
+
+@pytest.fixture
+def under(monkeypatch):
+    """Return a function that asks about a full number of 12, under a profile and a seed."""
+
+    def ask(function, profile, seed=0):
+        with monkeypatch.context() as patch:
+            patch.setattr(
+                "support.harness.effort.FACTORS", {settings.get_current_profile_name(): FACTORS.get(profile, 0)}
+            )
+            patch.setenv(SEED_VARIABLE, str(seed))
+            return function(12)
+
+    return ask
+
+
+@pytest.mark.parametrize("draw", [seeds, examples])
+def test_a_full_run_adds_cases_to_the_fixed_quarter(under, draw):
+    """The same seed repeats them, and another seed gives others."""
+    quarter, full = under(draw, "ci"), under(draw, "full", 100)
+
+    assert (len(quarter), len(full), full[:3]) == (3, 15, quarter)
+    assert under(draw, "full", 100) == full != under(draw, "full", 200)
+
+
+def test_a_minimum_grows_with_the_draws(under):
+    """It leaves a margin for the cases that nobody has seen."""
+    assert [under(minimum, profile) for profile in ("ci", "full", "thorough")] == [3, 7, 43]
+
+
+def test_many_cheap_cases_are_not_costly():
+    """A single case that takes less than all of them together may be."""
+    seconds = {"dearest": 40.0, "dear": 6.0, **{f"table[{number}]": 1.0 for number in range(10)}}
+
+    assert costly_among(seconds) == {"dearest": 40.0, "dear": 6.0}
