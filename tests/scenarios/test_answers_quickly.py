@@ -5,9 +5,11 @@ A mistake here is a false pass or a false alarm, so these tests stay quick whate
 
 from __future__ import annotations
 
+import xml.etree.ElementTree as ET
+
 import pytest
 from support.harness.commands import run_on
-from support.kubernetes.builder import budget, quota, workload
+from support.kubernetes.builder import HOSTNAME, budget, quota, workload
 from support.kubernetes.tight_clusters import priority_class, running, workers
 
 from clusterproof.checker.results.capacity import Fit
@@ -45,16 +47,35 @@ def test_a_victim_may_fit_elsewhere():
     loss = loss_of_n1((1000, 1000, 500), *running("web", 800, "n1", pod=HIGH), *running("batch", 400, "n2"))
 
     assert (loss["without_room"], loss["is_proved_by_sum"]) == ([], False)
+    assert loss["fit"] == Fit.TRIED_ORDERS.value  # the counting bound knows no preemption, so it proves nothing
+
+
+def test_no_sum_ignores_preemption():
+    """The victim lacks room only if the small pod takes the larger spare worker first."""
+    pods = *running("web", 800, "n1", pod=HIGH), *running("small", 300, "n1"), *running("batch", 400, "n2")
+
+    loss = loss_of_n1((1100, 1000, 500, 300), *pods)
+
+    assert (loss["fit"], loss["is_proved_by_sum"]) == (Fit.NO.value, False)
 
 
 def test_an_accepted_workload_excuses_no_other():
-    """One trace refutes both workloads, and each has to be accepted."""
-    objects = *workers(1000, 500), *running("web", 400, "n1"), *running("api", 400, "n1")
+    """One drain waits for both workloads, so one trace refutes both, but each has to be accepted."""
+    pinned = {"nodeSelector": {HOSTNAME: "worker-1"}}
+    blocked = [each for name in "ab" for each in (workload(name, pod=pinned), budget(name, maxUnavailable=0))]
 
-    ran = run_on("check --event=worker-lost --accept=web:worker-lost", *objects)
+    ran = run_on("check --event=upgrade --accept=PodDisruptionBudget/a:upgrade", *blocked, quota({"pods": 2}))
 
     assert ran.code == 1
-    assert {each["workload"] for each in ran.data["findings"] if not each["accepted"]} == {"Deployment/api"}
+    assert {each["workload"] for each in ran.data["findings"] if not each["accepted"]} == {"Deployment/b"}
+
+
+def test_junit_says_that_a_pod_may_wait():
+    """The cell passes, but its reason is not lost on the way to the file."""
+    ran = run_on("check --event=worker-lost --junit=out.xml", workload(kind="StatefulSet", replicas=1))
+
+    assert (ran.code, ran.cell()["shown"]) == (0, "may wait")
+    assert ran.cell()["excuse"] in ET.parse("out.xml").findtext(".//testcase/system-out", "")
 
 
 def test_a_blocked_drain_proves_nothing_for_the_neighbour():

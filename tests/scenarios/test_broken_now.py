@@ -1,5 +1,7 @@
 """A check starts from the cluster that a dump shows: see docs/running-clusters.md."""
 
+from types import SimpleNamespace
+
 import pytest
 from support.harness.commands import run_command
 from support.kubernetes import builder, dumps
@@ -17,6 +19,9 @@ from support.kubernetes.tight_clusters import (
     worker,
     workers,
 )
+
+from clusterproof.checker.recovery.cells import is_false_start
+from clusterproof.checker.results.verdict import Verdict
 
 pytestmark = pytest.mark.slow
 
@@ -237,3 +242,22 @@ def test_new_pods_need_what_the_cluster_has_lost(tmp_path, listed, code):
         checked(tmp_path, [*NODES, stored(web), pod, stored(builder.thing("ConfigMap", listed, "v1"))], CRASH).code
         == code
     )
+
+
+def test_a_start_that_is_not_refuted_hides_no_other_finding(tmp_path):
+    """Both workloads are in one search, and only the first is unchanged."""
+    web, *others = running("web", 100, "n1", pod=in_pool("relabelled"))
+    others += running("api", 100, "n2", pod=in_pool("relabelled"))
+
+    found = checked(tmp_path, [*NODES, stored(web), *others], CRASH, "--slicing=off")
+
+    assert verdicts_of(found) == {"web": "UNDETERMINED", "api": "REFUTED"}
+
+
+@pytest.mark.parametrize(("name", "expected"), [("replicas-converge", True), ("own-property", False)])
+def test_a_dump_excuses_only_the_start(name, expected):
+    """Ready pods say nothing about another property that is false before any event."""
+    about, trace = "Deployment/web", SimpleNamespace(events=())
+    refuted = SimpleNamespace(name=name, object_name=about, verdict=Verdict.REFUTED, traces=[trace])
+
+    assert is_false_start(refuted, running=[about]) is expected

@@ -18,6 +18,7 @@ from support.kubernetes.builder import (
     job,
     said,
     service,
+    spread,
     thing,
     webhook,
     with_metadata,
@@ -339,3 +340,14 @@ def test_in_a_check_file(pytester: pytest.Pytester, accept: list[str], outcome: 
 
     result.assert_outcomes(passed=2, warnings=1, **{outcome: 1})
     result.stdout.fnmatch_lines(["*wrong-selector?Service/web*"])
+
+
+@pytest.mark.slow
+def test_the_pods_of_an_operator_may_have_more_labels() -> None:
+    """Their spread is not called idle, and a Service that loses its workload to them only gets a warning."""
+    made = thing("Prometheus", "main", "monitoring.coreos.com/v1", spec={"replicas": 2, **spread("unknown")})
+    front = service("front", {"app": "web"})
+
+    ran = run([made, front], old=[workload(), front])
+
+    assert mistakes_of(ran) == ["warns wrong-selector"]

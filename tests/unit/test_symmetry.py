@@ -7,7 +7,7 @@ from typing import NewType
 
 import pytest
 
-from clusterproof import Claims, Component, Map, SpecError, System, Table, always, claim, require, state
+from clusterproof import Claims, Component, Map, SpecError, System, Table, always, choose, claim, require, state
 from clusterproof.checker.check import check_system
 from clusterproof.checker.search.symmetry.declared import check_symmetry, sampled_rows
 from clusterproof.checker.search.symmetry.renaming import Renamer
@@ -93,3 +93,19 @@ def test_renaming_there_and_back_is_no_change():
     for row in sampled_rows(compiled, 60, random.Random(2)):
         assert back.row(there.row(row)) == row
     assert isinstance(mini_cluster.system().initial.pods, Table)
+
+
+def test_a_sample_of_choices_is_no_asymmetry() -> None:
+    """If only the first outcomes of a choice are listed, the order of the ids decides which ones these are."""
+    door, guests = Component("door"), [Guest(each) for each in "abcd"]
+
+    @door.action
+    def line_up(s: Party) -> None:
+        require(choose(range(10**9)) >= 0)
+        s.order = tuple(choose(guests) for _ in range(5))
+
+    system = System(Party(inside=Map(dict.fromkeys(guests, False))), components=[door], symmetric=[Guest])
+    compiled = Compiled(system, max_runs=2)
+
+    assert compiled.evaluate(compiled.initial_rows()[0], compiled.instances[0]).is_partial
+    check_symmetry(compiled, samples=2)

@@ -78,19 +78,16 @@ def repeated(full: int, **others: Any) -> settings:
     return fixed(scaled(full), **others)
 
 
-def for_drawn(
-    full: int, *strategies: SearchStrategy[Any], fixed_seed: int | None = 0, **others: Any
-) -> Callable[..., Any]:
+def for_drawn(full: int, *strategies: SearchStrategy[Any], fixed_seed: int = 0, **others: Any) -> Callable[..., Any]:
     """Return a decorator like `given`, for a function inside a test that counts the kinds of its examples.
 
-    fixed_seed: that of the fixed quarter. Choose one with which each wanted kind occurs. With None, Hypothesis derives
-    it from the source of the function.
+    fixed_seed: that of the fixed quarter. Choose one with which each wanted kind occurs.
     others: Hypothesis settings.
     """
 
     def decorate(function: Callable[..., None]) -> Callable[[], None]:
         def draw() -> None:
-            for examples, chosen in ((_quarter(full), fixed_seed), (_further(full), f"further {run_seed()}")):
+            for examples, chosen in ((_quarter(full), fixed_seed), (_further(full), f"{fixed_seed} {run_seed()}")):
                 if examples:
                     seed(chosen)(fixed(examples, **others)(given(*strategies)(function)))()
 

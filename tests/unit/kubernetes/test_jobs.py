@@ -231,7 +231,9 @@ def test_an_index_fails_by_itself() -> None:
     c = synced(after(c, job_status_controller.note_failed_index, FIRST))
 
     assert (c.jobs[PI].failed_indexes, c.jobs[PI].target) == ("0", JobEnd.OPEN)
-    assert synced(completed(c, SECOND)).jobs[PI].reason == "FailedIndexes"
+    ended = synced(completed(c, SECOND)).jobs[PI]
+    assert (ended.reason, ended.failed_indexes, ended.completed_indexes) == ("FailedIndexes", "0", "1")
+    assert not is_enabled(completed(c, SECOND), job_status_controller.note_failed_index, SECOND)
 
 
 @pytest.mark.slow

@@ -20,6 +20,7 @@ from support.kubernetes.builder import (
     service,
     spread,
     thing,
+    webhook,
     with_metadata,
     workload,
 )
@@ -182,6 +183,11 @@ RISKS: list[tuple[str, Objects, Objects]] = [
     ("reset-replicas", [workload(replicas=1), service(), scaled_object()], [WEB, service(), scaled_object()]),
     ("idle-spread", [workload(replicas=2, pod=apart("wbe"))], [workload(replicas=2, pod=apart())]),
     ("idle-spread", [workload(replicas=2, pod=spread("wbe"))], [workload(replicas=2, pod=spread())]),
+    (
+        "vital-webhook",
+        [WEB, service(), webhook(resources="pods/binding")],
+        [WEB, service(), webhook(resources="pods/binding", failurePolicy="Ignore")],
+    ),
     ("heap-above-limit", [with_heap("2g")], [with_heap("512m")]),
     ("registry-cycle", [workload("web", {"image": "images.example.com/web:1"}), *REGISTRY], [WEB, *REGISTRY]),
 ]
