@@ -12,7 +12,7 @@ from support.harness.effort import fixed, for_drawn, minimum, scaled
 from support.strategies.table_systems import properties_of, tables
 from support.strategies.table_systems import system_of as system_of_table
 from support.strategies.world_properties import PROPERTIES
-from support.strategies.worlds import system_of, worlds
+from support.strategies.worlds import Plan, Rule, add, system_of, worlds
 
 from clusterproof import Bounds, Claims, System, always, claim
 from clusterproof.checker.check.selection import instances_of, selected
@@ -134,6 +134,17 @@ def test_worlds():
     for fixed_seed in (7, 14):  # one quarter alone lacks some kinds of answers
         for_drawn(200, worlds(PROPERTIES), fixed_seed=fixed_seed)(compare)()
     assert {what: seen[what] for what in SOMETIMES if seen[what] < minimum(2)} == {}
+
+
+@pytest.mark.xfail(reason="only the learned engine finds the deadlock", raises=AssertionError)
+def test_a_fault_without_a_free_id_is_no_way_out():
+    """All engines agree on a state in which nothing but a fault could act, if the fault's pool were larger."""
+    usual = {"effects": ((add, 0, 1),), "each": "", "fair": None, "within_seconds": None, "budget": 0}
+    fills = Rule(guards=(("few things", 0, 1),), urgent=True, fault=False, **usual)
+    strikes = Rule(guards=(), urgent=False, fault=True, **usual)
+    plan = Plan(rules=(fills, strikes), properties=(), timed=False, starts=1, only_lit=False, deadlock=True)
+
+    agree(system_of(plan), Counter())
 
 
 def test_tables():

@@ -53,21 +53,30 @@ def steps_of_both(compiled: Compiled, semantics: Semantics, state: State) -> tup
     return {each for each in ours if each[1] != row}, {each for each in theirs if each[1] != row}
 
 
+def compare_a_run(seed: int, timing: str) -> int:
+    """Assert that the kernel and the engines have the same steps in each state of a run, and return their number."""
+    system, draw = attrs.evolve(service(seed, actions=6), timing=timing), random.Random(seed)
+    compiled, semantics = Compiled(system), Semantics(system)
+    state, compared = semantics.start(system.initial), 0
+    assert [row_of(compiled, state)] == compiled.initial_rows()
+    for _ in range(12):
+        ours, theirs = steps_of_both(compiled, semantics, state)
+        assert ours == theirs, (seed, state.copy.root)
+        compared += len(ours)
+        state = draw.choice([step.after for step in semantics.steps(state)[0]] or [state])
+    return compared
+
+
 @pytest.mark.parametrize("timing", ["timed", "untimed"])
 def test_the_steps_are_the_same(timing: str) -> None:
     """In the states of random runs, the kernel and the engines have the same steps."""
-    compared = 0
-    for seed in seeds(40 if timing == "timed" else 12):
-        system, draw = attrs.evolve(service(seed, actions=6), timing=timing), random.Random(seed)
-        compiled, semantics = Compiled(system), Semantics(system)
-        state = semantics.start(system.initial)
-        assert [row_of(compiled, state)] == compiled.initial_rows()
-        for _ in range(12):
-            ours, theirs = steps_of_both(compiled, semantics, state)
-            assert ours == theirs, (seed, state.copy.root)
-            compared += len(ours)
-            state = draw.choice([step.after for step in semantics.steps(state)[0]] or [state])
-    assert compared >= minimum(300)
+    assert sum(compare_a_run(seed, timing) for seed in seeds(40 if timing == "timed" else 12)) >= minimum(300)
+
+
+@pytest.mark.xfail(reason="the engines have an outcome that the kernel lacks", raises=AssertionError)
+def test_a_choice_under_a_deadline_has_the_same_steps() -> None:
+    """In the run of this seed, an action with a deadline chooses a number."""
+    compare_a_run(355002993, "timed")
 
 
 def test_objects_are_moved_in_the_same_way() -> None:

@@ -164,7 +164,13 @@ def test_nothing_is_proved_if_the_orders_are_too_many(tmp_path: Path, monkeypatc
     assert {each.verdict for each in check_system(system).properties} == {Verdict.UNDETERMINED}
 
 
-@pytest.mark.parametrize("seed", seeds(6))
+NAMED_BESIDE_A_DAEMON = pytest.param(
+    355002981, marks=pytest.mark.xfail(reason="the reduced search finds no stable state", raises=AssertionError)
+)
+"""The pod of a Deployment names the worker, whose only place a DaemonSet of a higher priority wants."""
+
+
+@pytest.mark.parametrize("seed", [*seeds(6), NAMED_BESIDE_A_DAEMON])
 def test_random_clusters_have_the_same_states_as_without_reductions(seed: int) -> None:
     """Two workloads with random demands on a small worker begin in the same states, in any order of the documents."""
     chance = random.Random(seed)
