@@ -34,6 +34,13 @@ class LimitKind(Enum):
         ),
     )
     STOPPED_CLOCK = Effect.WEAKENS, "time never passes while a timer runs: {detail}. Give a step urgent=False"
+    DISCARDED_LOOP = (
+        Effect.WEAKENS,
+        (
+            "a loop that breaks the property was discarded because it keeps a timer waiting, and the runs in which "
+            "time passes may leave the constraint. Bound the state with require(...) instead"
+        ),
+    )
     INSTANT_STEP = (
         Effect.IS_NAMED,
         "only if {about} takes no time. Write within_seconds=N, or urgent=True if that is meant",
@@ -96,7 +103,7 @@ class LimitKind(Enum):
     IMPOSSIBLE_EVENT = Effect.VOIDS, "the event {detail} cannot happen in this cluster, so nothing is proved about it"
     SPARE_WORKERS = Effect.IS_NAMED, "{about} is proved to recover on {detail}"
     LARGEST_SIZE = (
-        Effect.IS_NAMED,
+        Effect.WEAKENS,
         "{about} fails at the autoscaler's maximum, with {detail}. To see why, add --set autoscaled=max",
     )
     ONE_PLACEMENT = (
@@ -105,6 +112,10 @@ class LimitKind(Enum):
             "the nodes have enough capacity while the pods are where the cluster dump shows them. "
             "After pods have moved, the capacity may not be enough"
         ),
+    )
+    FIXED_PODS = (
+        Effect.WEAKENS,
+        "the pods of {detail} never move in this check. To count them on the other nodes, too, use --event",
     )
     NEW_NODE = Effect.WEAKENS, "a pod may not fit on any node until {about} adds one"
     FIRST_DEPLOYMENT = (

@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import concurrent.futures.process  # noqa: F401  (pytester would unload it after a test that imports it first)
 import gc
 import os
 import re

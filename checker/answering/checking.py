@@ -5,10 +5,10 @@ from __future__ import annotations
 import attrs
 
 from clusterproof.checker.answering.choice import procedure_for
-from clusterproof.checker.answering.contradicted import with_contradictions
 from clusterproof.checker.inputs.targets.request import Request
 from clusterproof.checker.inputs.targets.subject import Subject
 from clusterproof.checker.reports.progress import ProgressLine
+from clusterproof.checker.results.contradicted import with_contradictions
 from clusterproof.checker.results.result import CheckResult
 from clusterproof.checker.results.stop_reason import StoppedBy, stopped_by
 from clusterproof.checker.running.joined_properties import with_whole_bound

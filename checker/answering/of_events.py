@@ -5,14 +5,16 @@ from __future__ import annotations
 from collections.abc import Sequence
 from typing import TYPE_CHECKING
 
-from clusterproof.checker.answering.contradicted import with_contradictions
 from clusterproof.checker.answering.procedure import Procedure
 from clusterproof.checker.inputs.targets.request import Request
 from clusterproof.checker.inputs.targets.subject import Part, Preparation, Subject
+from clusterproof.checker.recovery.account.closing import with_closed_account
 from clusterproof.checker.recovery.mistakes import with_mistakes
+from clusterproof.checker.recovery.plan import EventPlan
 from clusterproof.checker.recovery.planning import events_subject
 from clusterproof.checker.recovery.selection import with_only_part
 from clusterproof.checker.reports.progress import ProgressLine
+from clusterproof.checker.results.contradicted import with_contradictions
 from clusterproof.checker.results.result import CheckResult
 from clusterproof.checker.running.one_check import OneCheck
 from clusterproof.checker.search.shared.machines import Machines
@@ -39,7 +41,7 @@ class EventProcedure(Procedure):
         """Simulate each event, and then search every order."""
         from clusterproof.checker.recovery.proving import check_events  # a random search does not need the engines
 
-        return check_events(subject, check, progress, machines), subject
+        return with_closed_account(EventPlan.of(subject), check_events(subject, check, progress, machines)), subject
 
     def scopes(self, request: Request) -> list[Request]:
         """A plan has one scope."""
@@ -52,4 +54,5 @@ class EventProcedure(Procedure):
         assert not scopes
         end = phases.at(1)
         result = explore_events(phases.subject, phases.search.until(end), phases.progress)
+        result = with_closed_account(EventPlan.of(phases.subject), result)
         return with_contradictions(phases.with_trials(result, end, ScenarioTrials), phases.subject.contradictions)

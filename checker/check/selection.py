@@ -9,7 +9,7 @@ from typing import Any
 import attrs
 
 from clusterproof.checker.results.reductions import Reduction
-from clusterproof.checker.results.result import PropertyResult
+from clusterproof.checker.results.result import PropertyResult, limited
 from clusterproof.checker.results.trace import Trace
 from clusterproof.checker.results.verdict import Verdict
 from clusterproof.checker.search.replay.building import build_trace
@@ -105,6 +105,7 @@ def with_traces(
         traces = tuple(_trace(part, found, states_seen, fewer_faults=fewer_faults) for found in answer.counterexamples)
     except (ReplayError, ImpureError, UserCodeError) as error:
         return attrs.evolve(result, verdict=Verdict.ERROR, reason=f"the counterexample cannot be replayed: {error}")
+    result = limited(result, answer.limits)
     used = answer.reductions | _reductions_of(part)
     return attrs.evolve(result, needs=answer.needs, vacuous=answer.verdict is None, traces=traces, reductions=used)
 

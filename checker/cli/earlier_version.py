@@ -60,7 +60,8 @@ def _change(versions: Versions, progress: ProgressLine, old: Subject, new: Subje
     assert new.inputs is not None
     with reading_in_time(new.request, progress):
         return versions.change_between(
-            Side(old.request, old.inputs, Footprint()), Side(new.request, new.inputs, Footprint())
+            Side(old.request, old.inputs.applied_by_a_change(), Footprint()),
+            Side(new.request, new.inputs.applied_by_a_change(), Footprint()),
         )
 
 

@@ -2,6 +2,7 @@
 
 from collections.abc import Sequence
 from functools import partial
+from typing import Any
 
 import attrs
 
@@ -14,6 +15,8 @@ from clusterproof.checker.drill.simulate.parallel import Runner
 from clusterproof.checker.inputs.clusters.present.snapshot import Snapshot
 from clusterproof.checker.interrupts import immediate_interrupts
 from clusterproof.checker.reports.acceptance import with_accepted
+from clusterproof.models.kubernetes.api.manifests import FIELD_OF, Manifests
+from clusterproof.models.kubernetes.api.refs import Ref
 
 
 def drain_of(nodes: Sequence[str], facts: Facts, player: Player) -> Drain:
@@ -21,11 +24,22 @@ def drain_of(nodes: Sequence[str], facts: Facts, player: Player) -> Drain:
     topology = facts.cluster.topology
     if facts.cluster.labels_known:  # the simulator's nodes lack the capacity that other pods take
         topology = attrs.evolve(topology, nodes=tuple(facts.nodes))
-    snapshot = partial(Snapshot, facts.manifests, facts.present, topology, facts.request.namespace)
+    snapshot = partial(Snapshot, _with_unselected(facts), facts.present, topology, facts.request.namespace)
     drain = judge_drain(nodes, snapshot, player)
     answers = acceptable_answers(drain)
     judged = zip(answers, with_accepted(answers.values(), facts.accepted), strict=True)
     return attrs.evolve(drain, accepted={key: each.note for key, each in judged if each.state == "accepted"})
+
+
+def _with_unselected(facts: Facts) -> Manifests:
+    """A drain evicts all pods of a node, so it also meets the objects that are not simulated."""
+    manifests, whole = facts.manifests, facts.with_unselected or facts.manifests
+    left_out = {*map(Ref.to, whole.written)}.difference(map(Ref.to, manifests.written))
+    fields: dict[str, Any] = {
+        field: (*getattr(manifests, field), *(each for each in getattr(whole, field) if Ref.to(each) in left_out))
+        for field in (*FIELD_OF.values(), "written")
+    }
+    return attrs.evolve(manifests, **fields)
 
 
 def drains_asked_about(facts: Facts, player: Player, runner: Runner) -> list[Drain]:

@@ -10,7 +10,7 @@ from clusterproof.checker.drill.outcomes.unsimulated import never_answering, too
 from clusterproof.checker.drill.plan.coverage import Coverage, coverage_of
 from clusterproof.checker.drill.plan.dependencies import drilled_dependencies, simulated_needs
 from clusterproof.checker.drill.plan.present import present_of
-from clusterproof.checker.drill.plan.running_pods import with_fixed_outsiders, with_unknown_owners
+from clusterproof.checker.drill.plan.running_pods import with_a_row_for_each_owner, with_fixed_outsiders
 from clusterproof.checker.drill.rules import certificates
 from clusterproof.checker.drill.rules.facts import Facts
 from clusterproof.checker.drill.run import DrillPlan
@@ -30,14 +30,15 @@ from clusterproof.checker.inputs.clusters.inputs import (
     file_of_dumped_nodes,
     modelled,
     nothing_to_check,
+    on_dumped_nodes,
     read_files,
-    read_topology,
 )
-from clusterproof.checker.inputs.clusters.node_pools import pools_of
+from clusterproof.checker.inputs.clusters.node_pools import PoolSettings, pools_of
 from clusterproof.checker.inputs.clusters.parameters import SIZES, with_node_size
 from clusterproof.checker.inputs.clusters.present.health import container_uses
 from clusterproof.checker.inputs.clusters.present.successors import with_injections
 from clusterproof.checker.inputs.clusters.presets import DRILL, with_drill_preset, with_drill_settings
+from clusterproof.checker.inputs.clusters.running_cluster import running_cluster
 from clusterproof.checker.inputs.clusters.traffic import traffic_of
 from clusterproof.checker.inputs.clusters.workers import zones_of
 from clusterproof.checker.inputs.targets.builtins import built_in_request
@@ -85,13 +86,13 @@ def planned_drain(request: Request) -> DrillPlan:
 
 def drilled_names(request: Request) -> set[str]:
     """The bare names of the Services and workloads, without the work of a plan. Raises like `planned_drill`."""
-    manifests = with_unknown_owners(drilled_inputs(request, may_be_empty=True).applied[0], request.namespace)
+    manifests = with_a_row_for_each_owner(drilled_inputs(request, may_be_empty=True).applied[0], request.namespace)
     return {each.metadata.name for each in (*manifests.services, *workloads_of(manifests))}
 
 
 def _plan_with_real_pods(request: Request, inputs: Inputs) -> DrillPlan:
     request = attrs.evolve(request, namespace=request.namespace or inputs.applied[0].status.inventory.namespace)
-    running = with_injections(with_unknown_owners(inputs.applied[0], request.namespace))
+    running = with_injections(with_a_row_for_each_owner(inputs.applied[0], request.namespace))
     return plan_of(request, attrs.evolve(inputs, applied=(running, *inputs.applied[1:])))
 
 
@@ -100,7 +101,7 @@ def plan_of(request: Request, inputs: Inputs) -> DrillPlan:
     choice = request.drill or DrillChoice()
     events = _events(request, choice.events or _events_of_place(choice))
     manifests = inputs.applied[0]
-    request = attrs.evolve(request, nodes=request.nodes or file_of_dumped_nodes(request, manifests))
+    request = attrs.evolve(request, nodes=request.nodes or inputs.file_of_nodes)
     stage("planning")
     check_annotations(manifests)
     written, traffic = manifests.written, traffic_of(request, inputs.applied[:1], default_on=True)
@@ -116,7 +117,9 @@ def plan_of(request: Request, inputs: Inputs) -> DrillPlan:
         traffic=traffic,
         dependencies=dependencies.edges,
         cuts=[_cut_by(each) for each in blocks if each.doubt is Doubt.NONE],
-        pools=pools_of(request, inputs.topology.nodes, written, is_asked="node-replacement" in choice.events),
+        pools=pools_of(
+            PoolSettings.of(request), inputs.topology.nodes, written, is_asked="node-replacement" in choice.events
+        ),
     )
     events = tuple(event for event in events if choice.events or event.may_add_harm(cluster.site))
     names = [each.name for each in events]
@@ -127,6 +130,7 @@ def plan_of(request: Request, inputs: Inputs) -> DrillPlan:
         facts=Facts(
             request=request,
             manifests=manifests,
+            with_unselected=inputs.with_unselected,
             applications=applications,
             cluster=cluster,
             nodes=inputs.topology.nodes,
@@ -168,7 +172,7 @@ def _cluster(
         topology=attrs.evolve(topology, storage_classes=classes),
         startup_seconds=startup,
         startup_given=is_given,
-        present=present_of(request, manifests, applications, topology),
+        present=attrs.evolve(present_of(request, manifests, applications, topology), pools=inputs.pools),
         labels_known=bool(request.nodes or request.cluster),
     )
     return drilled_cluster(bare, manifests, sizes)
@@ -184,6 +188,9 @@ def drilled_inputs(request: Request, *, may_be_empty: bool = False) -> Inputs:
     complete = _with_default_cluster(request)
     refuse_unknown_settings(complete)
     inputs = read_files(complete, ROLLOUTS, with_operators=True)
+    if not (complete.nodes or complete.cluster) and file_of_dumped_nodes(request, inputs.applied[0]):
+        inputs = on_dumped_nodes(inputs, request)
+    inputs = running_cluster(inputs, PoolSettings.of(request), request.dumps_read_by).selected()
     if not (modelled(inputs.applied[0]) or inputs.applied[0].omitted or may_be_empty):
         raise nothing_to_check(complete, inputs)
     first, *later = map(as_drilled, inputs.applied)
@@ -192,10 +199,8 @@ def drilled_inputs(request: Request, *, may_be_empty: bool = False) -> Inputs:
         idle = {name: size for name, size in first.status.sizes.items() if not size}
         first = attrs.evolve(first, status=attrs.evolve(first.status, sizes=idle))
     inputs = attrs.evolve(inputs, applied=(first, *later))
-    if complete.nodes or complete.cluster:
+    if inputs.has_real_nodes or complete.cluster:
         return inputs
-    if file_of_dumped_nodes(request, inputs.applied[0]):
-        return attrs.evolve(inputs, topology=read_topology(request, inputs.applied[0].nodes))
     named = sorted({pod.node for pod in first.status.pods if pod.node and not pod.has_ended})
     describing = {"workers", "zones"} if is_live(request.manifests) else {*DRILL}  # --live sets control_plane itself
     if set(named) - {node.name for node in inputs.topology.nodes} and describing.isdisjoint(request.settings):

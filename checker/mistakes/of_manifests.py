@@ -2,6 +2,8 @@
 
 from collections.abc import Iterator
 
+import attrs
+
 from clusterproof.checker.inputs.clusters.facts.dependencies.blocks import Block, blocks_in
 from clusterproof.checker.inputs.clusters.facts.dependencies.discovery import Dependencies, find_dependencies
 from clusterproof.checker.inputs.clusters.facts.dependencies.hosts import Hosts
@@ -19,6 +21,7 @@ from clusterproof.checker.mistakes.rules.table import OF_ONE_VERSION
 from clusterproof.checker.mistakes.unread import unread_in
 from clusterproof.checker.results.mistake import VALIDATION_CODES, Consequence, Mistake
 from clusterproof.models.kubernetes.api import Manifests
+from clusterproof.models.kubernetes.api.manifests import Selection, is_workload
 from clusterproof.models.kubernetes.api.refs import ADDRESS, PART, Ref
 from clusterproof.models.kubernetes.manifests.backends import read_backends
 from clusterproof.models.kubernetes.manifests.kinds import CLUSTER_SCOPED
@@ -35,22 +38,26 @@ def mistakes_in(inputs: Inputs, request: Request) -> tuple[Mistake, ...]:
         blocks=_blocks(manifests, request),
         dependencies=_dependencies(manifests, request),
     )
+    selection = attrs.evolve(manifests.selection, namespace=request.namespace)
     describer = Describer(manifests)
     found = [
         describer.mistake(rule, note, _consequence(note, facts))
         for rule in (wrong_selector, never_answers, *OF_ONE_VERSION)
         for note in rule.notes(facts)
         if note.severity is not Severity.QUESTION or "namespace" in note.data  # -n answers that question
-        if _is_asked_about(note, request.namespace)
+        if _is_asked_about(note, selection)
     ]
     return in_order(found)
 
 
-def _is_asked_about(note: Note, namespace: str) -> bool:
-    """A dump is read with all its namespaces, also with -n. A field or an address has no namespace of its own."""
-    objects = (each for each in note.objects if each.kind not in (PART, ADDRESS))
-    namespaces = {each.namespace for each in objects if each.kind not in CLUSTER_SCOPED}
-    return not namespace or not namespaces or namespace in namespaces
+def _is_asked_about(note: Note, selection: Selection) -> bool:
+    """A dump is read as a whole, whatever the user selects. A field or an address has no namespace of its own."""
+    objects = [each for each in note.objects if each.kind not in (PART, ADDRESS)]
+    if objects and objects[0] in selection.beside_nodes:  # then it counts only if it strikes a selected workload
+        struck = (*objects, *note.data.get("workloads", ()))
+        return any(each in selection and is_workload(str(each)) for each in struck)
+    namespaced = [each for each in objects if each.kind not in CLUSTER_SCOPED]
+    return not namespaced or any(each in selection for each in namespaced)
 
 
 def _blocks(manifests: Manifests, request: Request) -> list[Block]:

@@ -72,7 +72,7 @@ def has_room_for_two_events(whole: DrilledCluster) -> bool:
     if not whole.has_ample_capacity:
         return False
     nodes = whole.topology.nodes
-    sizes = {frozenset(node.allocatable.items()): node for node in nodes if node.role == "worker"}
+    sizes = {frozenset(node.allocatable.items()): node for node in nodes if node.can_be_lost}
     remaining = ([node for node in nodes if node is not lost] for lost in sizes.values())
     return len(sizes) == 1 or all(has_ample_capacity(whole.manifests, each) for each in remaining)
 
@@ -112,7 +112,7 @@ def counted_workloads(cluster: DrilledCluster, subject: Subject) -> list[Workloa
 def usable_workers(cluster: DrilledCluster, workload: str) -> list[api.NodeSpec]:
     """The workers on which the pods of a workload may run."""
     spec = template_of(application_of(cluster, workload).workload(workload)).spec
-    return [node for node in cluster.topology.nodes if node.role == "worker" and may_run_on(spec, node)]
+    return [node for node in cluster.topology.nodes if node.can_be_lost and may_run_on(spec, node)]
 
 
 def with_workers(cluster: DrilledCluster, workload: str, count: int) -> DrilledCluster:

@@ -7,8 +7,9 @@ from itertools import product
 
 import attrs
 
-from clusterproof.checker.inputs.clusters.comparison.held_drains import BUDGET_CODES, open_drain
+from clusterproof.checker.inputs.clusters.comparison.held_drains import waiting_budget
 from clusterproof.checker.inputs.clusters.facts.dependencies.dependency import service_name
+from clusterproof.checker.inputs.clusters.facts.dependencies.infrastructure import dns_service
 from clusterproof.checker.inputs.clusters.present.record import Present
 from clusterproof.checker.inputs.clusters.whole import WholeCluster
 from clusterproof.checker.recovery.cells import cells_of
@@ -21,6 +22,7 @@ from clusterproof.checker.results.contradiction import Contradiction
 from clusterproof.checker.results.verdict import Verdict
 from clusterproof.groups import grouped, reachable
 from clusterproof.models.kubernetes import api
+from clusterproof.models.kubernetes.api.needs import API_SERVER
 from clusterproof.models.kubernetes.api.refs import Ref
 from clusterproof.models.kubernetes.api.selectors import matches_labels
 from clusterproof.models.kubernetes.one_way_needs import serving_workloads
@@ -60,8 +62,11 @@ def _clients(plan: EventPlan) -> dict[str, list[str]]:
         for guard in (each for each in group.guards if each.client == group.objects):
             pairs += product(serving_workloads(guard.server.constants, guard.need), rows_of(guard.need, group))
     services = {service_name(each): each for each in whole.described.applied[0].services}
+    dns = dns_service(whole.described.applied[0])
     for wait in (each for each in whole.facts.certain_needs if each.service in services):
-        pairs += ((name, wait.workload) for name in _really_selected(services[wait.service], whole.present))
+        looked_up = [dns] if dns and wait.service != API_SERVER else []
+        for service in (wait.service, *looked_up):
+            pairs += ((name, wait.workload) for name in _really_selected(services[service], whole.present))
     return grouped(pair for pair in pairs if Ref.named(pair[1]).kind not in UNASKED_KINDS)
 
 
@@ -75,9 +80,11 @@ def _really_selected(service: api.Service, present: Present) -> Iterator[str]:
 
 def _with_clients(found: Contradiction, clients: Mapping[str, Sequence[str]], whole: WholeCluster) -> Contradiction:
     """The pods of an unknown owner have no row, so they get a verdict of their own."""
-    if any(_is_asked_without_a_row(name, whole) for name in found.workloads):
+    struck = reachable(clients, *found.workloads)
+    asked = {name for name in struck if _is_asked_without_a_row(name, whole)}
+    if asked:
         found = attrs.evolve(found, verdict=Verdict.UNDETERMINED)
-    others = sorted(filter(whole.has_row, reachable(clients, *found.workloads).difference(found.workloads)))
+    others = sorted({*asked, *filter(whole.has_row, struck)}.difference(found.workloads))
     if not others:
         return found
     text = f"{found.text} These pods are needed by {some_of(others)}."
@@ -85,13 +92,8 @@ def _with_clients(found: Contradiction, clients: Mapping[str, Sequence[str]], wh
 
 
 def _is_asked_without_a_row(workload: str, whole: WholeCluster) -> bool:
-    """The pods of other namespaces, and those in the file of the nodes, are not asked about."""
-    status, namespace = whole.present.status, Ref.named(workload).namespace
-    asked = whole.request.namespace or status.inventory.namespace
-    if whole.has_row(workload) or asked not in ("", namespace):
-        return False
-    beside_nodes = {(each.namespace, each.name) for each in whole.described.topology.status.pods}
-    return any((each.namespace, each.name) not in beside_nodes for each in whole.present.workloads[workload].pods)
+    real = whole.present.workloads.get(workload)
+    return real is not None and not whole.has_row(workload) and any(map(whole.is_asked_about, real.pods))
 
 
 def _waiting_budgets(plan: EventPlan) -> Iterator[Contradiction]:
@@ -99,14 +101,10 @@ def _waiting_budgets(plan: EventPlan) -> Iterator[Contradiction]:
     whole = plan.whole
     drain = next((each for group in plan.all_groups for each in group.questions if each.effects.drains), None)
     failing = {name for each in whole.comparison.contradictions for name in each.workloads}
-    for budget, workloads in whole.comparison.budgets.waiting.items():
-        unsearched = (name for name in workloads if not whole.has_row(name))
+    for budget, waiting in whole.comparison.budgets.waiting.items():
+        unsearched = {name for names in waiting.values() for name in names if not whole.has_row(name)}
         if drain and any(name in failing or not _moves_at_once(plan, name, drain) for name in unsearched):
-            text = (
-                f"{budget} makes the drain of a node with several of its pods wait for a new pod. "
-                "That pod may not run on any other node."
-            )
-            yield open_drain(BUDGET_CODES, budget, text)
+            yield waiting_budget(budget, waiting)
 
 
 def _moves_at_once(plan: EventPlan, workload: str, drain: Question) -> bool:

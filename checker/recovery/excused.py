@@ -6,7 +6,6 @@ from collections.abc import Iterable, Iterator, Mapping, Sequence
 
 from clusterproof.assumption_kinds import DetailLine
 from clusterproof.checker.inputs.clusters.cluster_scope import upgrades_of
-from clusterproof.checker.inputs.clusters.facts.argo_rollouts import rollouts_in
 from clusterproof.checker.inputs.clusters.facts.open_counts import open_counts
 from clusterproof.checker.inputs.clusters.facts.scalers import scalers
 from clusterproof.checker.inputs.clusters.shared_servers import shared_servers
@@ -15,16 +14,13 @@ from clusterproof.checker.recovery.lost_zones import waiting_lines
 from clusterproof.checker.recovery.plan import EventPlan, Promise, WorkloadGroup
 from clusterproof.checker.recovery.questions import (
     DRAIN,
-    JOB_KINDS,
-    ROLLOUT,
     UNASKED_KINDS,
     Question,
     asks_for_convergence,
-    events_of,
-    questions_of,
     with_questions,
 )
 from clusterproof.checker.recovery.spared_nodes import loses_the_only_node, spared_node_limits
+from clusterproof.checker.results.account import Entry, exempt_lines
 from clusterproof.checker.results.cell import NO_OTHER_NODE, EventCell
 from clusterproof.groups import grouped
 from clusterproof.models.kubernetes.api.refs import Ref
@@ -35,8 +31,6 @@ from clusterproof.properties.excuses import Excuse, excuses, reason_for_a_zone
 from clusterproof.properties.nodes import drain_is_not_blocked
 from clusterproof.properties.workloads import CONVERGE
 from clusterproof.wording import dashed, some_of
-
-MAX_JOBS = 3
 
 
 def waiting_cells(
@@ -116,7 +110,7 @@ def _excuses_in(scope: ClusterScope) -> dict[str, str]:
     return {name: excuse.value for name, excuse in found if Ref.named(name).kind not in UNASKED_KINDS}
 
 
-def excused_lines(plan: EventPlan) -> Iterator[str]:
+def excused_lines(plan: EventPlan, account: Sequence[Entry]) -> Iterator[str]:
     """The workloads of a plan that need not recover, with the reasons."""
     if not plan.groups:
         return
@@ -129,31 +123,7 @@ def excused_lines(plan: EventPlan) -> Iterator[str]:
         yield from _after_a_loss(plan, losing, request)
     if any(each.loses_a_zone for each in plan.groups):
         yield from waiting_lines(plan, _without_pods(plan))
-    workloads = sorted({name for each in plan.groups for name in each.workloads})
-    manifests = plan.whole.described.applied[0]
-    rolled = {each.workload for each in questions_of(plan.request, manifests) if each.effects.rolls_out}
-    of_argo = [*filter(plan.whole.has_row, map(full_name, rollouts_in(manifests)))]
-    # If only rollouts are checked, a workload without one is in no group, and must not go unmentioned.
-    unplanned = {*map(full_name, workloads_of(manifests))} - {name for e in plan.all_groups for name in e.workloads}
-    unrolled = sorted(filter(plan.whole.has_row, {*workloads, *unplanned} - {*rolled, *of_argo}))
-    others = [name for name in unrolled if Ref.named(name).kind not in UNASKED_KINDS]
-    if any(ROLLOUT in each.starts for each in events_of(plan.request)):
-        for why, names in grouped((_why_no_rollout(name), name) for name in others).items():
-            yield f"No rollout is checked for {some_of(names)}, because {why}."
-        if of_argo:
-            yield f"No rollout is checked for {some_of(of_argo)}, because Argo Rollouts releases are not modelled."
-    if jobs := [name for name in workloads if Ref.named(name).kind in JOB_KINDS]:
-        yield f"Jobs and CronJobs are not checked for recovery: {some_of(jobs, MAX_JOBS)}."
-    if bare := [name for name in workloads if Ref.named(name).kind == "Pod"]:
-        yield f"Recovery is not checked for {some_of(bare)}, because nothing replaces a pod that has no controller."
-
-
-def _why_no_rollout(workload: str) -> str:
-    """Why `questions_of` has no rollout for a workload."""
-    kind = Ref.named(workload).kind
-    if kind in ("StatefulSet", "DaemonSet"):
-        return "the update strategy is OnDelete"
-    return "the Deployment is paused" if kind == "Deployment" else f"a {kind} does not update its pods"
+    yield from exempt_lines(account)
 
 
 def _after_a_loss(plan: EventPlan, scopes: Sequence[ClusterScope], request: Request) -> Iterator[str]:

@@ -44,7 +44,17 @@ _ONLY_FOR_REPORTS: Mapping[type, Collection[str]] = {
 
 _READ_WHILE_PLANNING: Mapping[type, Collection[str]] = {
     api.Container: ("image", "command_line"),
-    api.Manifests: ("written", "omitted", "status", "nodes", "made", "others", "secrets", "webhook_configurations"),
+    api.Manifests: (
+        "written",
+        "omitted",
+        "status",
+        "nodes",
+        "made",
+        "others",
+        "secrets",
+        "selection",
+        "webhook_configurations",
+    ),
     api.PodSpec: ("not_modelled",),
     Inputs: ("folders", "operator_kinds", "file_of_nodes"),
     Request: ("manifests", "texts", "sources", "rendered", "rendering", "declarations", "needs", "drill"),

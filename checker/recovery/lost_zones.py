@@ -44,7 +44,7 @@ def waiting_lines(plan: EventPlan, without_pods: set[str]) -> Iterator[str]:
     """What may wait for a lost zone, by reason. without_pods: what is scaled to zero."""
     groups = [each for each in plan.groups if each.loses_a_zone]
     found = [pair for each in groups for pair in _waiting_in(each, plan.whole) if pair[1] not in without_pods]
-    with_claims = (each for each in plan.whole.dumped.lasting if each.has_claims)
+    with_claims = (each for each in plan.whole.dumped.lasting if each.pods[0].spec.claims)
     found += ((Excuse.CLAIM, _name(pod)) for each in with_claims for pod in each.pods if pod.node)
     by_excuse = grouped(found)
     for excuse in (each for each in dict.fromkeys([*ZONE_REASONS, *Excuse]) if each in by_excuse):

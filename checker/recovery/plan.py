@@ -21,6 +21,7 @@ from clusterproof.checker.recovery.questions import Question, with_questions
 from clusterproof.checker.recovery.room.settling import Room
 from clusterproof.checker.recovery.simplifications import Simplification
 from clusterproof.checker.reports.shared_traces import with_relative_paths
+from clusterproof.checker.results.account import Entry
 from clusterproof.checker.results.contradiction import Contradiction
 from clusterproof.checker.results.stop_reason import StopReason
 from clusterproof.data_classes import frozen
@@ -228,7 +229,9 @@ class EventPlan:
     unplanned: StopReason | None = None
     """Why it has no groups, if the planning has not ended."""
     contradictions: tuple[Contradiction, ...] = ()
-    """What a dump shows to be broken now. No search knows it, so `answering/contradicted.py` limits their results."""
+    """What a dump shows to be broken now. No search knows it, so `results/contradicted.py` limits their results."""
+    account: tuple[Entry, ...] = ()
+    """All that its input obliges it to answer, before any selection."""
     known_models: KnownModels = attrs.Factory(KnownModels)
     """What its last searches in this process have left to the next ones. It changes no result."""
 
@@ -261,6 +264,13 @@ class EventPlan:
         if not self.judges_other_pods or not (rows or self.unplanned):
             return rows
         return rows | {name for name in self.whole.names if self.unplanned or not self.whole.has_row(name)}
+
+    def may_get_other_machines(self, waiting: Sequence[str], events: Collection[str]) -> bool:
+        """Whether Karpenter may end a shortage with machines unlike the present ones. waiting: each pod's workload."""
+        losses = (one for each in self.counted if each.question.event in events for one in each.losses)
+        if self.room is None or self.room.growth is None or any(each.lost_autoscalers for each in losses):
+            return False
+        return self.room.growth.has_room_for_other_machines(waiting)
 
     def only(self, keep: Callable[[WorkloadGroup, Question], bool]) -> Self:
         """The plan with some of its questions."""

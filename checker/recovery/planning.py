@@ -16,7 +16,7 @@ from clusterproof.checker.inputs.clusters.dumped_pods import as_described
 from clusterproof.checker.inputs.clusters.events.catalogue import CHECKED_EVENTS
 from clusterproof.checker.inputs.clusters.facts.dependencies.checks import SETTING
 from clusterproof.checker.inputs.clusters.facts.dependencies.one_way import without_waits
-from clusterproof.checker.inputs.clusters.inputs import Inputs, read_inputs
+from clusterproof.checker.inputs.clusters.inputs import Inputs, has_selected_workloads, read_inputs
 from clusterproof.checker.inputs.clusters.patching import patched_inputs, patched_objects
 from clusterproof.checker.inputs.clusters.quotas_in_events import request_about_quotas
 from clusterproof.checker.inputs.clusters.subjects import CheckedCluster, chosen_properties, with_together_lines
@@ -35,6 +35,9 @@ from clusterproof.checker.inputs.targets.request import (
 from clusterproof.checker.inputs.targets.resolving import named_cluster
 from clusterproof.checker.inputs.targets.subject import Preparation, Subject
 from clusterproof.checker.interrupts import dropped_when
+from clusterproof.checker.recovery.account.closing import selected_entries
+from clusterproof.checker.recovery.account.hindrances import hindrance_entries
+from clusterproof.checker.recovery.account.owners import owner_entries
 from clusterproof.checker.recovery.additions import Additions, may_divide
 from clusterproof.checker.recovery.broken_now import concerning_its_cells, contradictions_in
 from clusterproof.checker.recovery.deferred import Deferred
@@ -66,7 +69,7 @@ from clusterproof.deadlines import Overdue, stop_if_overdue
 from clusterproof.groups import grouped
 from clusterproof.limits import LimitKind
 from clusterproof.models.kubernetes.api import Topology
-from clusterproof.models.kubernetes.api.manifests import WORKLOAD_KINDS, is_workload
+from clusterproof.models.kubernetes.api.manifests import is_workload
 from clusterproof.models.kubernetes.api.refs import Ref
 from clusterproof.models.kubernetes.check_scope import Scope
 from clusterproof.models.kubernetes.manifests import ManifestError
@@ -136,7 +139,8 @@ def _planned_subject(
     """empty: the plan before it has any group."""
     whole, request = empty.whole, empty.request
     plan, cluster, groups = _whole_plan(empty, questions)
-    plan = attrs.evolve(plan, contradictions=contradictions_in(plan))
+    account = (*owner_entries(plan, inputs), *hindrance_entries(plan, inputs))
+    plan = attrs.evolve(plan, contradictions=contradictions_in(plan), account=account)
     subject = attrs.evolve(
         with_together_lines(_description(cluster, request, plan), groups),
         room=None if plan.room is None else summary_of(plan.room, whole, questions),
@@ -149,7 +153,7 @@ def _planned_subject(
         ),
         named=tuple(dict.fromkeys(dashed(each) for each in request.properties if not means_recovery(each, request))),
         omits_recovery=_omits_recovery(request, questions),
-        is_emptied=preparation.had_workloads and not any(inputs.applied[0].of_kinds(*WORKLOAD_KINDS)),
+        is_emptied=preparation.had_workloads and not has_selected_workloads(inputs.applied[0]),
         own=whole.own,
         shares_timers=len(groups) > 1 and _may_lack_moments(cluster.scope, plan.groups),
         prepare_changed=partial(_changed_subject, request, inputs, plan),
@@ -212,11 +216,13 @@ def with_plan(subject: Subject, plan: EventPlan) -> EventSubject:
     """The subject that checks a plan, and names its excused workloads. This builds the selected groups."""
     for group in plan.groups:
         group.built()
-    excused = tuple(excused_lines(plan))
+    account = selected_entries(plan)
+    excused = tuple(excused_lines(plan, account))
     facts = [*(each for each in subject.facts if each[0] != "unchecked"), *(("unchecked", each) for each in excused)]
     fields = attrs.asdict(subject, recurse=False)
     fields.update(plan=plan, excused=excused, facts=tuple(facts), contradictions=tuple(concerning_its_cells(plan)))
     fields.update(capacity=tuple(each.capacity for each in plan.counted), input_limits=input_limits(plan))
+    fields.update(account=account)
     return EventSubject(**fields)
 
 

@@ -27,7 +27,7 @@ from clusterproof.models.kubernetes import api
 from clusterproof.models.kubernetes.api.refs import Ref
 from clusterproof.models.kubernetes.check_scope import EFFECTS
 from clusterproof.models.kubernetes.components.effects import Effects
-from clusterproof.models.kubernetes.setup.workloads import Workload, full_name, waits_for_deletion
+from clusterproof.models.kubernetes.setup.workloads import Workload, full_name, waits_for_deletion, workloads_of
 from clusterproof.properties.control_plane_loss import SURVIVE
 from clusterproof.properties.nodes import drain_is_not_blocked
 from clusterproof.properties.workloads import CONVERGE
@@ -82,18 +82,36 @@ def events_of(request: Request) -> list[Event]:
 
 def questions_of(request: Request, manifests: api.Manifests) -> Iterator[Question]:
     """The questions for the events of a request, in the order of the columns."""
-    # kubectl refuses to restart a paused Deployment, and the releases of an Argo Rollout are not modelled.
-    running = (each for each in manifests.deployments if not (each.paused or isinstance(each, api.Rollout)))
-    sets: list[Workload] = [*manifests.stateful_sets, *manifests.daemon_sets]
-    rolled = [*map(full_name, running), *(full_name(each) for each in sets if not waits_for_deletion(each))]
-    rolled = [name for name in rolled if request.namespace in ("", Ref.named(name).namespace)]
+    rolled = [full_name(each) for each in workloads_of(manifests) if not why_no_rollout(each)]
+    rolled = [name for name in rolled if Ref.named(name) in manifests.selection]
     for event in events_of(request):
-        is_added = event.is_for_cycles and event.name not in map(dashed, request.events)
+        is_added = event not in asked_events(request)
         if is_added and not asks_for_convergence(request):
             continue
         for start in event.starts:
             workloads = rolled if start == ROLLOUT else [""]
             yield from (Question(event.name, start, each, is_added) for each in workloads)
+
+
+def asked_events(request: Request) -> list[Event]:
+    """The events for all workloads. `all` adds a further one only for circular waits."""
+    return [each for each in events_of(request) if not each.is_for_cycles or each.name in map(dashed, request.events)]
+
+
+def effects_of(event: str) -> Effects:
+    """What the first way in which an event happens declares."""
+    return EFFECTS[CHECKED_EVENTS[event].starts[0]]
+
+
+def why_no_rollout(workload: Workload) -> str:
+    """Why no rollout of a workload is checked; empty if one is."""
+    if isinstance(workload, api.Rollout):
+        return "Argo Rollouts releases are not modelled"
+    if isinstance(workload, api.Deployment):  # kubectl refuses to restart a paused one
+        return "the Deployment is paused" if workload.paused else ""
+    if isinstance(workload, api.StatefulSet | api.DaemonSet):
+        return "the update strategy is OnDelete" if waits_for_deletion(workload) else ""
+    return f"a {Ref.to(workload).kind} does not update its pods"
 
 
 def asks_for_convergence(request: Request) -> bool:

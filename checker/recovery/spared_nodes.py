@@ -7,15 +7,25 @@ from collections.abc import Iterator
 from clusterproof.checker.inputs.clusters.shared_servers import needed_workers, shared_servers
 from clusterproof.checker.recovery.plan import EventPlan
 from clusterproof.checker.recovery.questions import Question
+from clusterproof.checker.results.cell import WORKER_LOST
 from clusterproof.limits import Limit, LimitKind
-from clusterproof.wording import series
+from clusterproof.wording import dashed, series
+
+
+def has_one_node(plan: EventPlan) -> bool:
+    """Whether the user has described a cluster of one node."""
+    given = plan.whole.request
+    return bool(given.nodes or given.cluster) and len(plan.whole.inputs.topology.nodes) == 1
+
+
+def names_the_only_loss(plan: EventPlan) -> bool:
+    """Whether the user asks for the loss of that node by name, and not just for all events."""
+    return has_one_node(plan) and WORKER_LOST in map(dashed, plan.request.events)
 
 
 def loses_the_only_node(plan: EventPlan, question: Question) -> bool:
     """Whether the answer is no without any search. Named properties and faults still need one."""
-    given = plan.whole.request
-    is_alone = bool(given.nodes or given.cluster) and len(plan.whole.inputs.topology.nodes) == 1
-    return is_alone and question.effects.fails_a_worker and plan.additions.is_plain
+    return has_one_node(plan) and question.effects.fails_a_worker and plan.additions.is_plain
 
 
 def spared_node_limits(plan: EventPlan, question: Question) -> Iterator[Limit]:

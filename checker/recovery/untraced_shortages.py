@@ -10,6 +10,7 @@ from clusterproof.checker.recovery.capacity.losses import CountedEvent, CountedL
 from clusterproof.checker.recovery.excused import excused_cells
 from clusterproof.checker.recovery.plan import EventPlan
 from clusterproof.checker.recovery.questions import asks_for_convergence
+from clusterproof.checker.recovery.room.growth import OTHER_MACHINE
 from clusterproof.checker.reports.capacity import shortage_sentence
 from clusterproof.checker.results.cell import MAY_WAIT
 from clusterproof.checker.results.reasons import Counted
@@ -39,6 +40,9 @@ def _verdict(
     if len(unshown) < len(losses):  # the pool's finding may be accepted, and must not hide a sum about other pods
         unshown = [each for each in unshown if each.loss.is_proved_by_sum]
     judged = plan.judged_for_room(counted.question)
+    is_built_in = not plan.additions.own_components  # the count knows only Kubernetes' own components
+    if not is_built_in:
+        judged = {name for name in judged if not plan.whole.has_row(name)}
     excused = {each.key for each in excused_cells(plan)}  # the excuse of a single run covers no other loss
     may_wait = {name for name, each in cells.items() if each.word == MAY_WAIT and each.key in excused}
 
@@ -50,11 +54,14 @@ def _verdict(
         return
     loss = max((each.loss for each in own), key=lambda each: each.badness)
     verdict, why = Verdict.REFUTED, "The sum of the requests proves a shortage in every order."
-    if not loss.is_proved_by_sum:
+    if not (loss.is_proved_by_sum and is_built_in):
         stranded = (name for each in own for name in failing(each))
         if all(name in cells and cells[name].verdict is Verdict.UNDETERMINED for name in stranded):
             return
         verdict, why = Verdict.UNDETERMINED, "No simulation has confirmed that."
+    waiting = ([pod.pods.name for pod in order.without_room] for each in own for order in each.bad_orders)
+    if all(plan.may_get_other_machines(each, [event]) for each in waiting):
+        verdict, why = Verdict.UNDETERMINED, OTHER_MACHINE
     reason = Counted(f"{shortage_sentence(counted.capacity, loss)} {why}")
     about = f"{counted.capacity.unit.capitalize()}/{loss.name}"
-    yield PropertyResult(name=CONVERGE, object_name=about, verdict=verdict, reason=reason)
+    yield PropertyResult(name=CONVERGE, object_name=about, verdict=verdict, reason=reason, code="unschedulable")

@@ -12,9 +12,9 @@ from clusterproof.checker.reports.acceptance import Accepted
 from clusterproof.checker.reports.answers import Answer
 from clusterproof.checker.reports.cell_answers import Answered
 from clusterproof.checker.reports.terminal import Terminal
+from clusterproof.checker.results.codes import UNANSWERED
 from clusterproof.checker.results.contradiction import Contradiction
 from clusterproof.checker.results.reasons import parts_of
-from clusterproof.checker.results.stop_reason import StoppedBy, stopped_by
 from clusterproof.checker.results.verdict import Verdict
 from clusterproof.wording import limited, series
 
@@ -26,6 +26,13 @@ MAX_SHOWN = 5
 def with_broken_now(answered: Answered, found: Sequence[Contradiction], accepted: Sequence[Accepted]) -> Answer:
     """The answer, which is excused if the user accepts all that is broken now, and no event has added anything."""
     answer, one = answered
+    if one.code == UNANSWERED:
+        entry = _entry_for([one.code], one.object_name, answer, accepted)
+        return (
+            evolve(answer, state="not checked", note=f"{entry} (as {one.code})", is_excused=True) if entry else answer
+        )
+    if one.code:  # it has nothing to do with what is broken now
+        return answer
     own = [each for each in found if each.concerns(answer.about, answer.after)]
     if not own or any(each.events or not answer.after for each in one.traces):
         return answer
@@ -33,7 +40,7 @@ def with_broken_now(answered: Answered, found: Sequence[Contradiction], accepted
         return answer
     if one.verdict is Verdict.REFUTED and not one.traces:
         answer = evolve(answer, codes=own[0].codes[-1:])
-    entries = [_entry_for(each, answer, accepted) for each in own]
+    entries = [_entry_for(each.codes, each.about, answer, accepted) for each in own]
     if not all(entries):
         return answer
     note = f"{entries[0]} (as {series(dict.fromkeys(each.name for each in entries if each))})"
@@ -44,16 +51,16 @@ def with_broken_now(answered: Answered, found: Sequence[Contradiction], accepted
     return answer
 
 
-def _entry_for(found: Contradiction, answer: Answer, accepted: Sequence[Accepted]) -> Accepted | None:
+def _entry_for(codes: Sequence[str], about: str, answer: Answer, accepted: Sequence[Accepted]) -> Accepted | None:
     today = date.today()  # noqa: DTZ011  (the user's local date)
-    warnings = [Answer(name=code, state="warning", objects=(found.about, answer.about)) for code in found.codes]
+    warnings = [Answer(name=code, state="warning", objects=(about, answer.about)) for code in codes]
     return next((each for each in accepted if each.is_valid(today) and any(map(each.covers, warnings))), None)
 
 
 def is_only_broken_now(reason: str, found: Sequence[Contradiction]) -> bool:
-    """Whether what is broken now explains a verdict. A search that has not ended may have missed a further flaw."""
+    """Whether what is broken now explains a verdict. Any other part of its reason is a further doubt."""
     parts = parts_of(reason)
-    return any(each.text in parts for each in found) and all(stopped_by(each) is StoppedBy.OTHER for each in parts)
+    return bool(parts) and {each.text for each in found}.issuperset(parts)
 
 
 def broken_now_lines(

@@ -13,7 +13,7 @@ from clusterproof.checker.reports.answers import Answer
 from clusterproof.checker.reports.verdict_answers import place_of_object, verdict_answer
 from clusterproof.checker.results.cell import SIMULATED, UNCHANGED, EventCell
 from clusterproof.checker.results.contradiction import Contradiction
-from clusterproof.checker.results.reasons import Counted, parts_of
+from clusterproof.checker.results.reasons import parts_of
 from clusterproof.checker.results.result import CheckResult, PropertyKey, PropertyResult
 from clusterproof.checker.results.trace import Trace
 from clusterproof.checker.results.verdict import FailOn, Verdict, combined
@@ -97,7 +97,7 @@ def _outside_cells(result: CheckResult, contradictions: Sequence[Contradiction])
         elif one.verdict is Verdict.REFUTED:
             if all(key != one.key for key, _ in failed):
                 yield one
-        elif (one.object_name, one.reason) in own_verdicts or isinstance(one.reason, Counted):
+        elif (one.object_name, one.reason) in own_verdicts or one.code:
             yield one
         elif one.is_simulated or (parts and one.reason and texts.issuperset(parts_of(one.reason))):
             continue  # its cells say so, or the verdict on what is broken now

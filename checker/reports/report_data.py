@@ -21,7 +21,7 @@ from clusterproof.checker.reports.findings import repeated_traces
 from clusterproof.checker.reports.terminal import Terminal
 from clusterproof.checker.reports.unread import errors_of
 from clusterproof.checker.reports.words import WITHOUT_RECOVERY, command_of, file_command
-from clusterproof.checker.results.cell import MAY_WAIT, NOT_ASKED, SIMULATED
+from clusterproof.checker.results.cell import MAY_WAIT, NOT_ASKED, SIMULATED, WORKER_LOST
 from clusterproof.checker.results.reasons import joined_reasons
 from clusterproof.checker.results.result import CheckResult
 from clusterproof.checker.results.stop_reason import ALL_DECIDED
@@ -137,6 +137,15 @@ class ReportData:
         return [each.mistake.text for each in self.judgement.mistakes if each.answer.state == "warning"]
 
     @property
+    def loses_no_worker(self) -> bool:
+        """Whether the answer about the user's own nodes is no, although no cell fails, because all pods may wait."""
+        words = {each.word for each in self.result.cells if each.event == WORKER_LOST} - {NOT_ASKED}
+        is_whole = not (self.selects_rows or self.subject.part)
+        return (
+            is_whole and words == {MAY_WAIT} and self.subject.inputs is not None and self.subject.inputs.has_real_nodes
+        )
+
+    @property
     def strict_warnings(self) -> list[str]:
         """The limits and warnings that `--strict` counts. Which search is faster is no fault of the specification."""
         caveats = {**self.result.caveats, **self.result.shown_caveats}
@@ -144,6 +153,7 @@ class ReportData:
         return [
             *self.mistake_warnings,
             *limits,
+            *(["No workload has to recover without the lost worker."] if self.loses_no_worker else []),
             *(
                 capacity_sentence(e)
                 for e in self.subject.capacity
@@ -234,7 +244,8 @@ class ReportData:
         elif self.exit_code == 0 and has_tried_nothing:
             reason = "this part has nothing to check" if self.subject.part else "no step tests these properties"
         elif self.exit_code == 0 and any(each.is_excused for each in self.answers):
-            reason = "what is broken now is accepted, and stays UNDETERMINED"
+            what = "is broken now" if self.subject.contradictions else "has no answer"
+            reason = f"what {what} is accepted, and stays UNDETERMINED"
         elif self.exit_code == 0 and any(map(is_expected, self.answers)):
             reason = "every finding is accepted or known"
         elif self.exit_code == 1 and any(each.fails for each in self.judgement.mistakes):

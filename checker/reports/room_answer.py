@@ -22,7 +22,6 @@ from clusterproof.checker.reports.terminal import Terminal
 from clusterproof.checker.reports.unread import errors_of
 from clusterproof.checker.results.cell import MAY_WAIT, NOT_ASKED, UNCHANGED, WORKER_LOST, ZONE_LOST, EventCell
 from clusterproof.checker.results.property_names import CONVERGE
-from clusterproof.checker.results.reasons import Counted
 from clusterproof.checker.results.trace import Trace
 from clusterproof.checker.results.trial import Effect
 from clusterproof.checker.results.verdict import Verdict
@@ -113,9 +112,7 @@ def _input_limit(outcome: ReportData, kind: LimitKind) -> str:
 def _refuted_by_a_sum(outcome: ReportData) -> str:
     """The node whose shortage has no trace; empty if there is none."""
     found = (one for one in outcome.result.properties if one.verdict is Verdict.REFUTED)
-    return next(
-        (e.object_name for e in found if isinstance(e.reason, Counted) and e.object_name.startswith("Node/")), ""
-    )
+    return next((e.object_name for e in found if e.code == "unschedulable" and e.object_name.startswith("Node/")), "")
 
 
 def _broken_now(outcome: ReportData) -> list[str]:
@@ -253,7 +250,11 @@ def _doubt(outcome: ReportData, cells: Sequence[EventCell]) -> str:
         return "only random scenarios were tried. They found no failure, but that is not a proof"
     outside = (one for answer, one in outcome.judgement.answered if not answer.after)
     outside = (one for one in outside if not is_only_broken_now(one.reason, subject.contradictions))
-    if names := [one.name for one in outside if one.verdict in (Verdict.UNDETERMINED, Verdict.ERROR)]:
+    if names := [
+        one.object_name if one.code else one.name
+        for one in outside
+        if one.verdict in (Verdict.UNDETERMINED, Verdict.ERROR)
+    ]:
         return f"there is no answer for {_names(names)}"
     return ""
 

@@ -36,6 +36,8 @@ def advice_for(cell: EventCell) -> str:
 
 def how_to_fail(waiting: Sequence[EventCell]) -> str:
     """The command that fails for the outages of such cells. No drill plays a fault that was added to an event."""
+    if all(each.excuse == NO_OTHER_NODE for each in waiting):
+        return f"The loss of the only node fails the run if you name the event {WORKER_LOST}."
     options = [f"--event {name}" for name in (WORKER_LOST, ZONE_LOST) if any(each.event == name for each in waiting)]
     drill = f" To fail if it causes an outage, run clusterproof drill {' '.join(options)} on the same input."
     return "Such a wait is not a finding." + (drill if options else "")

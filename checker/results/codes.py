@@ -396,5 +396,12 @@ _CODES = (
 CODES: Mapping[str, Code] = {each.name: each for each in _CODES}
 
 UNKNOWN_CAUSE = "unknown-cause"
-ACCEPTABLE = (*(each.name for each in _CODES if each.title and each.name != UNKNOWN_CAUSE), "no-prestop")
+UNANSWERED, ONLY_NODE = "unanswered", "only-node"
+"""Only a check of events has these: for an open entry of its account, and for the loss of the only node."""
+ACCEPTABLE = (
+    *(each.name for each in _CODES if each.title and each.name != UNKNOWN_CAUSE),
+    "no-prestop",
+    UNANSWERED,
+    ONLY_NODE,
+)
 """The codes by which users can accept findings. The others name no cause in the manifests."""

@@ -26,6 +26,8 @@ class Contradiction:
     """Whether the failing pods have the template of the model, so that a failure without any event is no news."""
     only_drains: bool = False
     """Whether it concerns only the events that drain a node."""
+    nodes: frozenset[str] = frozenset()
+    """The nodes whose drain it holds up; empty if they are unknown."""
     verdict: Verdict | None = None
     """The verdict on its own object, if the cells of these workloads do not say all."""
     events: tuple[str, ...] = ()

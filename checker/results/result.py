@@ -46,6 +46,8 @@ class PropertyResult(Displayed):
     """None if the property was not checked."""
     reason: str = ""
     """The explanation of any verdict except PROVED, or the reason why the property was not checked."""
+    code: str = ""
+    """The code by which users accept it, if no trace explains it and no cell stands for it."""
     needs: str = ""
     """The missing action or setting, if the property was not checked."""
     vacuous: bool = False

@@ -86,6 +86,11 @@ class Source:
         """The source that reads its files again, as an earlier release did."""
         return attrs.evolve(self, request=attrs.evolve(self.request, stored_by=release), inputs=None)
 
+    @property
+    def reads_more_than_0_7(self) -> bool:
+        """Whether it has a dump, and names no release by which to read that."""
+        return self.inputs is not None and self.inputs.needs_a_release(self.request)
+
     def guessed_as_in_0_6(self) -> Source | None:
         """The source with the namespaces and values that release 0.6 guessed; None if it has them already."""
         from clusterproof.checker.inputs.targets.reading_sources import rendered_for_test  # loads the model
@@ -228,6 +233,8 @@ def build_system(
     except UsageError:
         if (request.group or request.actions) and not request.events:  # they may name a hook or an assumed node
             with suppress(UsageError):
+                return system_of(source.stored_by(Release.V0_7).with_inputs())
+            with suppress(UsageError):
                 return system_of(source.stored_by(Release.V0_4).with_inputs())
             with suppress(UsageError):  # or an object in a namespace that is no longer made up
                 if earlier := source.guessed_as_in_0_6():
@@ -260,6 +267,14 @@ def as_built_by(system: System[Any], release: Release) -> System[Any] | None:
         return system_of(earlier)
     # The files would be read in the same way, and the test may have changed them since.
     return None if release is Release.V0_4 else system_of(attrs.evolve(earlier, inputs=source.inputs))
+
+
+def as_read_in_0_7(system: System[Any]) -> System[Any] | None:
+    """A cluster from `system_from` with the reading of dumps before release 0.8; None if that changes nothing."""
+    source = source_of(system)
+    if source is None or not source.reads_more_than_0_7:
+        return None
+    return system_of(source.stored_by(Release.V0_7).with_inputs())
 
 
 def as_guessed_in_0_6(system: System[Any]) -> System[Any] | None:
@@ -307,6 +322,8 @@ def as_asked(system: System[Any], asked: Request, *, is_drawn: bool) -> System[A
         return system
     if asked.rendered_by <= Release.V0_6:
         source = source.guessed_as_in_0_6() or source
+    if asked.dumps_read_by < Release.V0_8 and source.reads_more_than_0_7:
+        source = source.stored_by(Release.V0_7)
     kept = {name: getattr(asked, name) for name in ("faults", "actions", "settings", "group", "reductions")}
     request = attrs.evolve(source.request, events=(), properties=asked.properties, **kept)
     source = attrs.evolve(source, request=request)

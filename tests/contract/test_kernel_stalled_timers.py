@@ -14,6 +14,7 @@ from clusterproof import (
     Map,
     System,
     Timer,
+    always,
     choose,
     claim,
     eventually_always,
@@ -174,3 +175,18 @@ def test_the_kernel_takes_a_copy_from_another_field_for_a_start() -> None:
         s.bit = not s.bit
 
     assert not check_system(clients(copier)).second_opinion.failed
+
+
+@pytest.mark.parametrize("engine", ["reference", "learned"])
+@pytest.mark.parametrize("is_cut", [False, True])
+def test_a_discarded_loop_beside_a_constraint_is_a_caveat(engine, is_cut):
+    """The runs in which the timeout ends may lie beyond the constraint, so nothing judges the loop."""
+
+    @always
+    def early(s: Calls) -> Claims:
+        yield claim(not (is_cut and s.gave_up and s.is_calling[Client("a")]), "it is early")
+
+    result = check_system(attrs.evolve(clients(), constraint=early), engine=engine)
+
+    assert result.verdict is Verdict.PROVED
+    assert ("discarded-loop" in {each.kind.code for each in result.caveats}) is is_cut

@@ -8,10 +8,15 @@ from collections.abc import Iterator
 from itertools import pairwise
 from pathlib import Path
 
+import yaml
+from support.kubernetes.tight_clusters import Asked
+
 DIRECTORY = Path(__file__).resolve().parents[3] / "shared" / "cases"
 
 _FILE_OPTIONS = ("-f", "--nodes")
 _POD = re.compile(rb'\bkind"?: *"?Pod(List)?\b')
+_FAILS = ("| exit 1", "| exit 3", "| not exit 0", "| REFUTED", "| not PROVED")
+_MAX_BYTES = 20_000
 
 
 def dumped_cases() -> dict[str, list[str]]:
@@ -25,6 +30,30 @@ def dumped_cases() -> dict[str, list[str]]:
                 whole = ((option, folder / value if option in _FILE_OPTIONS else value) for option, value in options)
                 found[name] = [str(word) for pair in whole for word in pair]
     return found
+
+
+def failing_dumps() -> dict[str, dict[str, str]]:
+    """Return the options of each check that must fail for one event, on one small file with Nodes and pods."""
+    found = {}
+    for expected in sorted(DIRECTORY.glob("*/expected.txt")):
+        lines = (e for e in expected.read_text().splitlines() if e.startswith("check ") and e.endswith(_FAILS))
+        for words in (shlex.split(each.partition(" | ")[0]) for each in lines):
+            if words.count("-f") != 1 or words.count("--event") != 1 or {"--nodes", "--from", "all"} & {*words}:
+                continue
+            options = dict(pairwise(words))
+            file = expected.parent / options["-f"]
+            is_small = file.is_file() and file.stat().st_size < _MAX_BYTES
+            if is_small and _has_placed_pods(file) and "allocatable" in file.read_text():
+                found[f"{file.parent.name}:{file.name}:{options['--event']}"] = options | {"-f": str(file)}
+    return found
+
+
+def question_of(options: dict[str, str]) -> Asked:
+    """Return the question of such a check."""
+    documents = filter(None, yaml.load_all(Path(options["-f"]).read_text(), yaml.CSafeLoader))
+    objects = [item for each in documents for item in each.get("items", [each])]
+    namespace = [f"--namespace={options['-n']}"] if "-n" in options else []
+    return Asked(options["--event"], objects, options=namespace)
 
 
 def _inputs(expected: Path) -> Iterator[list[tuple[str, str]]]:

@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+from support.kubernetes import dumps
 from support.kubernetes.builder import service, with_metadata
 from support.kubernetes.tight_clusters import Asked, in_pool, running, sized, worker, workers
 
@@ -26,4 +27,13 @@ EXCUSED = {
             *(*running("web", 3000, "n1", "n2"), service("web")),
         ],
     ),
+}
+
+_WEB = [*workers(4000, 4000), *running("web", 100, "n1")]
+
+OTHER_FORMS = {
+    "broken-neighbour": Asked(
+        "container-crash", [*_WEB, dumps.pod("db-0", "n2", owner="BrokerSet", waiting="CrashLoopBackOff")]
+    ),
+    "rollout-of-an-operator": Asked("rollout", [*_WEB, *running("api", 3000, "n1", "n2")]),
 }

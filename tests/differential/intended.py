@@ -1,4 +1,4 @@
-"""The results of the drill and of `check --event` side by side, and the differences that are intended."""
+"""The results of two commands, or of two forms of one input, and the differences that are intended."""
 
 from __future__ import annotations
 
@@ -6,6 +6,8 @@ from collections.abc import Callable
 from typing import Any
 
 from attrs import frozen
+from differential import forms
+from support.harness.commands import Ran
 
 
 @frozen
@@ -125,6 +127,35 @@ def _waits_for_a_new_node(failure: Failure) -> bool:
 
 
 @frozen
+class OtherForm:
+    """A form in which a failing dump passes."""
+
+    form: Callable[..., object]
+    failing: forms.Failing
+    passed: list[Ran]
+
+
+def _has_only_flaws_of_the_dump(one: OtherForm) -> bool:
+    data = one.failing.ran.data
+    holds_a_drain = any(each["code"] == "budget-blocks-now" for each in data.get("broken_now", ()))
+    return one.form is forms.in_the_file_of_nodes and not (one.failing.workloads or data["findings"] or holds_a_drain)
+
+
+def _needs_the_template(one: OtherForm) -> bool:
+    """Counting must still find a shortage where the pods are, and the comparison whatever is broken now."""
+    if one.form is not forms.with_an_unknown_owner:
+        return False
+    data, event = one.failing.ran.data, one.failing.asked.event
+    counted = [
+        loss for each in data.get("capacity", ()) if each["event"] == event != "upgrade" for loss in each["losses"]
+    ]
+    is_short = any(each["without_room"] and not each["added_by"] for each in counted)
+    return not is_short and {"down-now", "pods-not-ready"}.isdisjoint(
+        each["code"] for each in data.get("broken_now", ()) if each["object"] in map(str, one.failing.workloads)
+    )
+
+
+@frozen
 class Difference:
     """A kind of difference, and one example that has it."""
 
@@ -135,6 +166,8 @@ class Difference:
     """Whether the commands may disagree like this on an example that `--explain` prints."""
     excuses: Callable[[Failure], bool] = lambda _: False
     """Whether `check` may exit with 0 in spite of this failure."""
+    allows: Callable[[OtherForm], bool] = lambda _: False
+    """Whether this form may pass."""
 
 
 INTENDED = (
@@ -188,5 +221,15 @@ INTENDED = (
         "check relies on the node that an autoscaler adds, and says so, while a rollout or upgrade of the drill waits",
         "pool-can-grow",
         excuses=_waits_for_a_new_node,
+    ),
+    Difference(
+        "the workloads in the file of the nodes fail nothing unless they hinder a row or a drain",
+        "broken-neighbour",
+        allows=_has_only_flaws_of_the_dump,
+    ),
+    Difference(
+        "the pods of an unknown owner do not show its strategy or its waits, and are counted only where they run now",
+        "rollout-of-an-operator",
+        allows=_needs_the_template,
     ),
 )

@@ -5,7 +5,6 @@ To pass is to exit with 0, so "PROVED, but" is not exempt. The exceptions stand 
 
 from __future__ import annotations
 
-import json
 from collections.abc import Iterator, Sequence
 from itertools import product
 from pathlib import Path
@@ -27,8 +26,6 @@ EVENTS_OF_CASES = ("rollout", "upgrade", "worker-lost")
 CASES = dumped_cases()
 JUST_STARTED = (326, 417)
 """The seeds of clusters in which the only pod of a Service has just started."""
-LOST_AUTOSCALER = ("lax-no-node-can-come:itself.yaml", "outside-no-node-will-be-added:itself.yaml")
-"""A known false pass. Its mark is strict, so whoever mends `check` has to delete the mark."""
 
 
 def result_of(folder: Path, *words: str):
@@ -36,7 +33,7 @@ def result_of(folder: Path, *words: str):
     file = folder / f"{words[0]}.json"
     ran = run_command(*words, "--cores=1", f"--json={file}")
     assert ran.code in (0, 1, 2, 3), ran.said
-    return {"exit_code": ran.code} if ran.code == 2 else json.loads(file.read_text())
+    return {"exit_code": ran.code} if ran.code == 2 else ran.data
 
 
 def passed_failures(cluster: Sequence[str], events: Sequence[str], folder: Path) -> Iterator[Failure]:
@@ -72,12 +69,8 @@ def test_a_drawn_cluster_does_not_pass(seed, tmp_path):
 
 @pytest.mark.skipif(not DIRECTORY.is_dir(), reason="needs ../shared/cases")
 @pytest.mark.parametrize("name", CASES or ["none"])
-def test_a_dump_among_the_cases_does_not_pass(name, tmp_path, request):
+def test_a_dump_among_the_cases_does_not_pass(name, tmp_path):
     """The relation holds for a dump, whichever command and event it was written for."""
-    if name in LOST_AUTOSCALER:
-        reason = "check relies on a new node, although the only pod of the autoscaler is lost"
-        request.applymarker(pytest.mark.xfail(reason=reason, raises=AssertionError))
-
     found = unintended(CASES[name], EVENTS_OF_CASES, tmp_path)
 
     assert not found, str(found)

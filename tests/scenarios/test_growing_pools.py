@@ -48,13 +48,13 @@ def test_strict_fails_only_if_a_node_is_needed() -> None:
 
 
 def test_a_new_node_must_take_the_pod() -> None:
-    """The pod may select another pool, or be too large beside a DaemonSet."""
+    """The pod may select another pool, or be need a larger machine beside a DaemonSet."""
     workers = [*nodes(2, "fixed"), *pool(KARPENTER, 1)]
     agent = asking("agent", 1, kind="DaemonSet", pod={"nodeSelector": KARPENTER})
 
     assert is_conditional(checked([asking("web", 2, 3)], workers))
     assert checked([asking("web", 2, 2, "fixed")], workers).code == 1
-    assert checked([asking("web", 2, 2), agent], workers, "--workload=web").code == 1
+    assert checked([asking("web", 2, 2), agent], workers, "--workload=web").code == 3
 
 
 def test_a_local_volume_gets_no_new_node() -> None:

@@ -75,9 +75,11 @@ def test_pods_on_the_control_plane_meet_no_drain() -> None:
     """Only workers are drained or fail, so five of the seven pairs have no answer."""
     role = {"node-role.kubernetes.io/control-plane": ""}
     size = {"cpu": 4, "memory": "8Gi", "pods": 110}
-    nodes = [node("worker", size=size), *(node(name, role, size) for name in ("one", "two", "three"))]
+    taints = [{"key": "node-role.kubernetes.io/control-plane", "effect": "NoSchedule"}]
+    nodes = [node("worker", size=size), *(node(name, role, size, taints=taints) for name in ("one", "two", "three"))]
     Path("nodes.yaml").write_text(as_text(*nodes), encoding="utf-8")
-    ran = explored(app(replicas=2, pod=apart() | {"nodeSelector": role}), "--nodes=nodes.yaml")
+    pod = apart() | {"nodeSelector": role, "tolerations": taints}
+    ran = explored(app(replicas=2, pod=pod), "--nodes=nodes.yaml")
     assert (ran.code, len(ran.data["overlaps"]["not_tried"])) == (3, 5)
 
 

@@ -132,7 +132,7 @@ def test_a_single_worker() -> None:
     """No pod has to recover without the only worker, which is no reason to say yes."""
     ran = checked([WEB, workload("agent", kind="DaemonSet")], nodes(1))
 
-    assert ran.code == 0
+    assert ran.code == 1
     assert ran.screen.startswith("You cannot lose your only worker")
 
 

@@ -63,7 +63,7 @@ def test_a_node_with_only_etcd_may_be_needed(count: int, expected: tuple[str, li
 
 def test_the_quorum_counts_ready_members() -> None:
     """The control plane needs a server if another one is down, or if that server alone runs etcd."""
-    first, *others = [*servers(3), *nodes(1)]
+    first, *others = [*servers(3, ROLE), *nodes(1)]
     down = dumps.changed(first, "status", conditions=[dumps.condition("Ready", False)])
     [member] = servers(1, {**K3S, "node-role.kubernetes.io/etcd": "true"})
 
@@ -89,10 +89,11 @@ def test_the_only_node_needs_no_search(cluster: list[Object]) -> None:
     """No cell is proved, and a pod that never starts is still refuted."""
     found = checked([WEB, workload("agent", kind="DaemonSet")], cluster)
 
-    assert (found.code, found.data["room"]["can_lose_a_worker"], input_limits(found)) == (0, "no", ["only-node"])
+    assert (found.code, found.data["room"]["can_lose_a_worker"], input_limits(found)) == (1, "no", ["only-node"])
     assert {(each["shown"], each["verdict"]) for each in found.data["cells"]} == {("may wait", None)}
-    assert checked([WEB], cluster, "--strict").code == 3
-    assert checked([asking("web", 3)], cluster).code == 1
+    assert checked([WEB], cluster, "--accept=only-node").code == 0
+    assert checked([WEB], cluster, "--accept=only-node", "--strict").code == 3
+    assert checked([asking("web", 3)], cluster, "--accept=only-node").code == 1
 
 
 @pytest.mark.parametrize(("replicas", "words", "code"), [(1, [], 0), (2, [], 1), (1, ["--bound=states=2"], 3)])

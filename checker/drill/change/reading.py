@@ -202,7 +202,7 @@ def new_side(request: Request) -> Side:
     if request.drill is not None:
         kinds = tuple(str(Path(each).absolute()) for each in request.drill.kinds)
         request = attrs.evolve(request, drill=attrs.evolve(request.drill, kinds=kinds))
-    inputs = drilled_inputs(request, may_be_empty=True)
+    inputs = drilled_inputs(request, may_be_empty=True).applied_by_a_change()
     return Side(request, inputs, footprint_of(request, inputs))
 
 
@@ -236,7 +236,7 @@ def in_namespace_of(side: Side, other: Side) -> Side:
     if side.request.namespace or not found or "default" in found or not own.isdisjoint(theirs):
         return side
     if len(found) == 1 and not any(each.value("metadata.namespace") for each in side.inputs.applied[0].written):
-        inputs = drilled_inputs(attrs.evolve(side.request, namespace=found[0]), may_be_empty=True)
+        inputs = drilled_inputs(attrs.evolve(side.request, namespace=found[0]), may_be_empty=True).applied_by_a_change()
         return Side(side.request, inputs, side.footprint, found[0])
     if other.version.is_cluster and not side.version.is_cluster:
         raise UsageError(f"--from: the cluster has these workloads in {listed(found)}, not in default; add -n NAME")

@@ -6,12 +6,18 @@ import attrs
 
 from clusterproof.checker.drill.drain import stopping
 from clusterproof.checker.drill.drain.evictions import Evictions
-from clusterproof.checker.drill.drain.factors import Condition, Factor, Obstacle, conditions_among, obstacles_among
-from clusterproof.checker.drill.drain.new_pods import injected_labels
 from clusterproof.checker.drill.drain.records import Hang, Outage, PodRecord, Treatment
 from clusterproof.checker.drill.model.outcome import FOREVER
 from clusterproof.checker.inputs.clusters.present.budgets import LiveBudget
+from clusterproof.checker.inputs.clusters.present.factors import (
+    Condition,
+    Factor,
+    Obstacle,
+    conditions_among,
+    obstacles_among,
+)
 from clusterproof.checker.inputs.clusters.present.health import why_unready
+from clusterproof.checker.inputs.clusters.present.new_pods import injected_labels
 from clusterproof.checker.inputs.clusters.present.snapshot import LivePod
 from clusterproof.groups import grouped
 from clusterproof.models.kubernetes.api.refs import Ref

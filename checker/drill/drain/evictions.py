@@ -9,13 +9,13 @@ from http import HTTPStatus
 
 import attrs
 
-from clusterproof.checker.drill.drain import new_pods
-from clusterproof.checker.drill.drain.admission import admission
-from clusterproof.checker.drill.drain.factors import Factor, Obstacle, conditions_among, obstacles_among
 from clusterproof.checker.drill.drain.placement import Placer
 from clusterproof.checker.drill.drain.records import Replacement, Treatment
 from clusterproof.checker.drill.drain.stopping import job_outcome, long_grace_period, treatment_of
+from clusterproof.checker.inputs.clusters.present import new_pods
+from clusterproof.checker.inputs.clusters.present.admission import admission
 from clusterproof.checker.inputs.clusters.present.budgets import LiveBudget
+from clusterproof.checker.inputs.clusters.present.factors import Factor, Obstacle, conditions_among, obstacles_among
 from clusterproof.checker.inputs.clusters.present.snapshot import LivePod, Snapshot
 from clusterproof.data_classes import frozen
 from clusterproof.models.kubernetes.api.refs import Ref
@@ -159,7 +159,7 @@ class Evictions:
         cluster = self.cluster
         made = new_pods.new_pod(cluster, pod)
         new = new_pods.unplaced(pod, made)
-        factors = [*new_pods.creation(cluster, pod, made, new), *self.placer.claims(pod, new)]
+        factors = [*new_pods.creation(cluster, pod, made, new), *self.placer.unknown_volumes(new)]
         place = next(iter(obstacles_among(factors)), None) or self.placer.place(pod, new)
         if isinstance(place, Factor):
             return Attempt(new, Replacement(obstacle=place), conditions_among(factors))

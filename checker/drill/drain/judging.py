@@ -6,14 +6,14 @@ import attrs
 
 from clusterproof.checker.drill.drain import unknowns
 from clusterproof.checker.drill.drain.accounting import awaited_workloads, outages_of, record_of
-from clusterproof.checker.drill.drain.admission import admission
 from clusterproof.checker.drill.drain.evictions import Evictions
-from clusterproof.checker.drill.drain.factors import Condition, Factor, conditions_among, obstacles_among
 from clusterproof.checker.drill.drain.records import Drain, Hang, Outage, PodRecord, Treatment
 from clusterproof.checker.drill.drain.simulation import SimulatedDrain, simulate_drain
 from clusterproof.checker.drill.model.outcome import FOREVER
 from clusterproof.checker.drill.outcomes.player import Player
-from clusterproof.checker.drill.plan.present import with_room_of
+from clusterproof.checker.inputs.clusters.dumped_pods import as_described, as_other_pods, with_other_pods
+from clusterproof.checker.inputs.clusters.present.admission import admission
+from clusterproof.checker.inputs.clusters.present.factors import Condition, Factor, conditions_among, obstacles_among
 from clusterproof.checker.inputs.clusters.present.snapshot import Snapshot
 from clusterproof.models.kubernetes.api.refs import Ref
 from clusterproof.models.kubernetes.api.status import PodStatus
@@ -68,7 +68,10 @@ def _with_preempted_room(player: Player, run: Evictions) -> Player:
             gone += (each for each in outside if each.priority < real.spec.priority)
     if not gone:
         return player
-    return Player(attrs.evolve(cluster, topology=with_room_of(gone, cluster.topology, cluster.present)))
+    staying = [(node.name, each) for node in cluster.topology.nodes for each in node.other_pods]
+    for each in filter(staying.__contains__, as_other_pods(gone)):
+        staying.remove(each)
+    return Player(attrs.evolve(cluster, topology=with_other_pods(as_described(cluster.topology), staying)))
 
 
 def _with_simulated_hangs(records: Sequence[PodRecord], simulated: SimulatedDrain) -> tuple[PodRecord, ...]:

@@ -4,10 +4,9 @@ from collections.abc import Collection, Iterator, Sequence
 
 import attrs
 
-from clusterproof.checker.drill.drain.factors import Condition, Factor, Obstacle, unread
-from clusterproof.checker.drill.drain.new_pods import template_for
-from clusterproof.checker.drill.plan.present import condition_taints
 from clusterproof.checker.inputs.clusters.facts.storage import CLAIM
+from clusterproof.checker.inputs.clusters.present.factors import Condition, Factor, Obstacle, unread
+from clusterproof.checker.inputs.clusters.present.new_pods import obstacle_of_claim, template_for
 from clusterproof.checker.inputs.clusters.present.snapshot import LivePod, Snapshot
 from clusterproof.checker.inputs.clusters.present.successors import certain_tolerations
 from clusterproof.data_classes import frozen
@@ -44,24 +43,14 @@ class Placer:
         self._volumes = cluster.surroundings.volumes
         self._pending = [each for each in cluster.all_pods() if each.status.is_active and not each.status.node]
 
-    def claims(self, pod: LivePod, new: PlacedPod) -> Iterator[Factor]:
-        """What is wrong with the claims of a new pod, or is unknown about them."""
-        inventory = self._cluster.inventory
-        for name in new.spec.claims:
-            ref = Ref(CLAIM, name, new.namespace)
-            is_missing = inventory.exists(CLAIM, new.namespace, name) is False
-            if is_missing or (CLAIM, new.namespace, name) in inventory.terminating:
-                if pod.workload.kind == "StatefulSet":
-                    yield Factor(Condition.VOLUME, ref, "has to be made anew")
-                else:
-                    yield Factor(Obstacle.MISSING if is_missing else Obstacle.TERMINATING, ref)
-            elif (new.namespace, name) in self._cluster.status.lost_claims:
-                yield Factor(Obstacle.LOST, ref)
-            elif self._volume_of(ref) is None:
+    def unknown_volumes(self, new: PlacedPod) -> Iterator[Factor]:
+        """What is unknown about the volumes of a new pod."""
+        for ref in (Ref(CLAIM, name, new.namespace) for name in new.spec.claims):
+            if self._volume_of(ref) is None and not obstacle_of_claim(self._cluster, ref):
                 is_unbound = ref in self._claims and not self._claims[ref].volume_name
                 yield Factor(Condition.VOLUME, ref, "is not bound" if is_unbound else "was not read")
         for kind in ("CSINode", "VolumeAttachment"):
-            if kind in inventory.failed and self._csi_volumes(new):
+            if kind in self._cluster.inventory.failed and self._csi_volumes(new):
                 yield unread(kind, "it could not be listed")
 
     def _volume_of(self, claim: Ref) -> PersistentVolume | None:
@@ -96,7 +85,7 @@ class Placer:
             NodeInfo(
                 spec=node,
                 unschedulable=node.unschedulable or node.name in self._closed,
-                taints=(*node.taints, *condition_taints(self._cluster.status, node.name)),
+                taints=(*node.taints, *self._cluster.present.pressure_taints(node.name)),
                 pods=tuple(each.placed for each in pods.get(node.name, ())),
             )
             for node in self._cluster.topology.nodes
@@ -162,7 +151,7 @@ class Placer:
     def autoscaler_for(self, new: PlacedPod) -> Factor | None:
         """The node autoscaler that may help a Pending pod, because it would fit a new node beside the DaemonSets."""
         nodes = {each.spec.name: each for each in self._nodes()}
-        for pool in (each for each in self._cluster.present.pools if not each.only_for_drains):
+        for pool in (each for each in self._cluster.present.pools if not each.only_for_drains and each.takes(new.spec)):
             for like in (nodes[name].spec for name in pool.nodes if pool.more_like(nodes[name].spec)):
                 copy = self._new_node(like, nodes)
                 if scheduler.feasible(self._with_volumes(new, [copy]), copy, [*nodes.values(), copy]) is None:

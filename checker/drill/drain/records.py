@@ -5,7 +5,7 @@ from enum import Enum
 
 from attrs import Factory
 
-from clusterproof.checker.drill.drain.factors import Factor
+from clusterproof.checker.inputs.clusters.present.factors import Factor
 from clusterproof.data_classes import frozen
 from clusterproof.models.kubernetes.api.refs import Ref
 

@@ -5,7 +5,6 @@ from collections.abc import Collection, Iterator, Mapping, Sequence
 import attrs
 from attrs import Factory
 
-from clusterproof.checker.drill.drain.factors import Factor, Obstacle
 from clusterproof.checker.drill.model.outcome import HOUR, Outcome, Placement, ServiceResult, Source
 from clusterproof.checker.drill.outcomes.facts import Fact, RunOutcomes
 from clusterproof.checker.drill.outcomes.player import SPARE_NAMES, Player
@@ -14,6 +13,7 @@ from clusterproof.checker.drill.simulate.world import Run, World
 from clusterproof.checker.inputs.clusters.events.catalogue import BY_NAME
 from clusterproof.checker.inputs.clusters.events.script import EventStep, Script
 from clusterproof.checker.inputs.clusters.events.scripts.nodes import drain
+from clusterproof.checker.inputs.clusters.present.factors import Factor, Obstacle
 from clusterproof.checker.search.simulator import LimitError, OutOfIdsError
 from clusterproof.data_classes import frozen
 from clusterproof.models.kubernetes.api.refs import Ref

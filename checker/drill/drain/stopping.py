@@ -2,9 +2,9 @@
 
 from collections.abc import Iterator, Sequence
 
-from clusterproof.checker.drill.drain.admission import admission
-from clusterproof.checker.drill.drain.factors import Condition, Factor, Obstacle
 from clusterproof.checker.drill.drain.records import Treatment
+from clusterproof.checker.inputs.clusters.present.admission import admission
+from clusterproof.checker.inputs.clusters.present.factors import Condition, Factor, Obstacle
 from clusterproof.checker.inputs.clusters.present.health import is_overdue
 from clusterproof.checker.inputs.clusters.present.snapshot import LivePod, Snapshot
 from clusterproof.models.kubernetes.api.refs import Ref

@@ -2,7 +2,7 @@
 
 from collections.abc import Iterator
 
-from clusterproof.checker.drill.drain.factors import Condition, Factor, unread
+from clusterproof.checker.inputs.clusters.present.factors import Condition, Factor, unread
 from clusterproof.checker.inputs.clusters.present.snapshot import Snapshot
 from clusterproof.models.kubernetes.api.refs import Ref
 from clusterproof.models.kubernetes.manifests.admission_policies import POLICIES

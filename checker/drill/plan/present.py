@@ -6,6 +6,7 @@ from collections.abc import Collection, Iterable, Iterator, Mapping, Sequence
 
 import attrs
 
+from clusterproof.checker.inputs.clusters.dumped_pods import as_other_pods, with_other_pods
 from clusterproof.checker.inputs.clusters.facts.applications import Application
 from clusterproof.checker.inputs.clusters.present.reading import read_present
 from clusterproof.checker.inputs.clusters.present.record import Present, RealWorkload
@@ -14,9 +15,8 @@ from clusterproof.checker.inputs.clusters.workers import workers_of
 from clusterproof.checker.inputs.targets.errors import UsageError, unknown
 from clusterproof.checker.inputs.targets.live import is_live
 from clusterproof.checker.inputs.targets.request import DrillChoice, Request
-from clusterproof.groups import grouped
 from clusterproof.models.kubernetes import api
-from clusterproof.models.kubernetes.api.status import PRESSURE_TAINTS, ClusterStatus, ExistingPod, PodStatus
+from clusterproof.models.kubernetes.api.status import ClusterStatus, ExistingPod
 from clusterproof.models.kubernetes.api.topology import ZONE
 from clusterproof.models.kubernetes.decisions.scheduling.pod_topology_spread import hard_constraints
 from clusterproof.models.kubernetes.decisions.scheduling.requests import pod_requests
@@ -46,7 +46,7 @@ def present_of(
         only_nodes=_only_nodes(choice, topology.nodes, read.dead_nodes),
         named_nodes=tuple(map(NodeId, choice.node)),
     )
-    nodes = with_present_nodes(topology, present).nodes
+    nodes = among_other_pods(topology, present).nodes
     return attrs.evolve(present, may_run_out_of_memory=_may_run_out(present, workloads, nodes))
 
 
@@ -85,65 +85,30 @@ def _only_nodes(choice: DrillChoice, nodes: Sequence[api.NodeSpec], dead: Collec
     )
 
 
-def with_present_nodes(topology: api.Topology, present: Present) -> api.Topology:
-    """The nodes without what the pods that are not simulated take of them, and with the taints of their conditions.
-
-    Pods that every drilled workload could preempt take no capacity.
-    """
+def among_other_pods(topology: api.Topology, present: Present) -> api.Topology:
+    """The nodes beside the pods that are not simulated, apart from those that every drilled workload could preempt."""
     if not present.is_exact or not (present.status.pods or present.status.nodes):
         return topology
     own = {(pod.namespace, pod.name) for each in present.workloads.values() for pod in each.pods}
-    lowest = _lowest_priority(present)
-    others = grouped((e.node, e) for e in present.status.pods if e.is_active and (e.namespace, e.name) not in own)
-    in_use = Counter[str]()
+    others = [each for each in present.status.pods if each.is_active and (each.namespace, each.name) not in own]
+    lowest = min((each.spec.priority for each in present.workloads.values()), default=0)
+    in_use, used = Counter[str](), Counter[str]()
     for use in filter(None, (each.memory_use for each in present.workloads.values())):
         in_use.update({node: sum(amounts) for node, amounts in use.measured.items()})
+    for pod in others:
+        used[pod.node] += sum(present.status.memory.get((pod.namespace, pod.name), {}).values())
 
     def changed(node: api.NodeSpec) -> api.NodeSpec:
-        there = others.get(node.name, [])
-        taken = _capacity_of(there, lowest)
-        used = sum(sum(present.status.memory.get((pod.namespace, pod.name), {}).values()) for pod in there)
         memory = node.allocatable.get("memory")
         return attrs.evolve(
             node,
-            allocatable={name: max(amount - taken[name], 0) for name, amount in node.allocatable.items()},
-            usable_memory=None if memory is None else max(memory - used, in_use[node.name]),
-            taints=(*node.taints, *condition_taints(present.status, node.name)),
+            usable_memory=None if memory is None else max(memory - used[node.name], in_use[node.name]),
+            taints=(*node.taints, *present.pressure_taints(node.name)),
             unschedulable=node.unschedulable or node.name in present.dead_nodes,
         )
 
-    return attrs.evolve(topology, nodes=tuple(map(changed, topology.nodes)))
-
-
-def with_room_of(pods: Sequence[PodStatus], topology: api.Topology, present: Present) -> api.Topology:
-    """Give the nodes back what `with_present_nodes` has taken for some pods."""
-    lowest = _lowest_priority(present)
-
-    def changed(node: api.NodeSpec) -> api.NodeSpec:
-        freed = _capacity_of((each for each in pods if each.node == node.name), lowest)
-        return attrs.evolve(node, allocatable={name: amount + freed[name] for name, amount in node.allocatable.items()})
-
-    return attrs.evolve(topology, nodes=tuple(map(changed, topology.nodes)))
-
-
-def _lowest_priority(present: Present) -> int:
-    return min((each.spec.priority for each in present.workloads.values()), default=0)
-
-
-def _capacity_of(pods: Iterable[PodStatus], min_priority: int) -> Counter[str]:
-    taken = Counter[str]()
-    for pod in pods:
-        if pod.is_active and pod.priority >= min_priority:
-            taken.update({**pod.requests, "pods": 1})
-    return taken
-
-
-def condition_taints(status: ClusterStatus, node: str) -> list[api.Taint]:
-    """The taints that a node has for its conditions."""
-    problems = status.nodes[node].problems if node in status.nodes else {}
-    return [
-        api.Taint(key=key, effect="NoSchedule") for condition, key in PRESSURE_TAINTS.items() if condition in problems
-    ]
+    staying = as_other_pods(each for each in others if each.priority >= lowest)
+    return with_other_pods(attrs.evolve(topology, nodes=tuple(map(changed, topology.nodes))), staying)
 
 
 def _may_run_out(present: Present, workloads: Iterable[Workload], nodes: Sequence[api.NodeSpec]) -> bool:

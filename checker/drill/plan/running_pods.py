@@ -2,16 +2,12 @@
 
 import attrs
 
-from clusterproof.checker.inputs.clusters.present.owners import pods_by_workload
+from clusterproof.checker.inputs.clusters.present.owners import pods_without_workload
 from clusterproof.checker.inputs.clusters.present.stand_ins import StandIn, with_stand_ins
+from clusterproof.groups import grouped
 from clusterproof.models.kubernetes import api
-from clusterproof.models.kubernetes.api.status import Identity, PodStatus
-from clusterproof.models.kubernetes.setup.workloads import (
-    workloads_of,
-)
-
-NOT_REPLACED_ELSEWHERE = ("DaemonSet", "Job", "Node", "Pod")
-"""The owners whose pods need no stand-in: a drain leaves them, or they end, or nothing replaces them."""
+from clusterproof.models.kubernetes.api.refs import Ref
+from clusterproof.models.kubernetes.api.status import PodStatus
 
 
 def with_fixed_outsiders(manifests: api.Manifests) -> api.Manifests:
@@ -30,14 +26,11 @@ def with_fixed_outsiders(manifests: api.Manifests) -> api.Manifests:
     return attrs.evolve(manifests, status=attrs.evolve(status, pods=tuple(pods)))
 
 
-def with_unknown_owners(manifests: api.Manifests, namespace: str) -> api.Manifests:
-    """Add a stand-in for each owner of pods that is not among the manifests. namespace: empty for all."""
-    listed = pods_by_workload([*workloads_of(manifests)], manifests)
-    known, owned = {pod.workload for pods in listed.values() for pod in pods}, dict[Identity, list[PodStatus]]()
-    for pod in manifests.status.pods:
-        is_replaced = pod.is_active and pod.runs_permanently and pod.workload[0] not in NOT_REPLACED_ELSEWHERE
-        if is_replaced and pod.workload not in known and namespace in ("", pod.namespace):
-            owned.setdefault(pod.workload, []).append(pod)
+def with_a_row_for_each_owner(manifests: api.Manifests, namespace: str) -> api.Manifests:
+    """Add one stand-in for all selected pods of an owner that was not read. namespace: empty for all."""
+    selection = attrs.evolve(manifests.selection, namespace=namespace)
+    moving = pods_without_workload(manifests)
+    owned = grouped((each.workload, each) for each in moving if Ref("Pod", each.name, each.namespace) in selection)
     stand_ins = [
         StandIn.of(api.StatefulSet if kind == "StatefulSet" else api.ReplicaSet, name, pods)
         for (kind, _, name), pods in owned.items()

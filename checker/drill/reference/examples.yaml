@@ -298,6 +298,30 @@ other-namespaces:
   explanation: A drain evicts the pods of all namespaces, but -n reads only one.
   dump: true
   options: --node n1 -n default
+other-workloads:
+  explanation: The workloads of a dump in --nodes get no rows, and a drill does not move their pods.
+  files:
+    cluster.txt: |
+      {apiVersion: v1, kind: Node, metadata: {name: n1}}
+      ---
+      {apiVersion: v1, kind: Node, metadata: {name: n2}}
+      ---
+      apiVersion: v1
+      kind: Pod
+      metadata:
+        name: db-0
+        ownerReferences: [{apiVersion: apps/v1, kind: StatefulSet, name: db, controller: true}]
+      spec: {nodeName: n1, containers: [{name: db, image: db}]}
+      status: {phase: Running}
+  options: --nodes k8s/cluster.txt
+needed-server:
+  explanation: A control-plane node that takes pods is lost only if the other ones keep a quorum.
+  dump: true
+  objects:
+    - apiVersion: v1
+      kind: Node
+      metadata: {name: server, labels: {node-role.kubernetes.io/control-plane: "true"}}
+      status: {allocatable: {cpu: "4"}}
 together-now:
   explanation: One lost node or zone takes the Service down, whatever the scheduler would do next time.
   running_pods: {spec: {nodeName: n1}}

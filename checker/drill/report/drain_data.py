@@ -5,12 +5,12 @@ from typing import Any
 
 import attrs
 
-from clusterproof.checker.drill.drain.factors import Condition, Factor
 from clusterproof.checker.drill.drain.records import Drain, DrainVerdict, Hang, Outage, PodRecord, Replacement
 from clusterproof.checker.drill.model.outcome import FOREVER
 from clusterproof.checker.drill.report.drain_text import assumptions_of, drain_command, hang_text, headline, outage_text
 from clusterproof.checker.drill.result import NO_ANSWER, OUTAGE
 from clusterproof.checker.drill.rules import drains
+from clusterproof.checker.inputs.clusters.present.factors import Condition, Factor
 from clusterproof.checker.mistakes.rule import Rule
 from clusterproof.checker.reports.answers import Answer
 from clusterproof.wording import dashed

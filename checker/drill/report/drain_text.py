@@ -5,10 +5,10 @@ from collections import Counter
 from collections.abc import Iterable, Iterator, Sequence
 from math import ceil
 
-from clusterproof.checker.drill.drain.factors import Factor, Obstacle
 from clusterproof.checker.drill.drain.records import Drain, DrainVerdict, Hang, Outage, PodRecord, Treatment
 from clusterproof.checker.drill.model.outcome import FOREVER
 from clusterproof.checker.drill.report.words import short_names
+from clusterproof.checker.inputs.clusters.present.factors import Factor, Obstacle
 from clusterproof.checker.mistakes.wording import some_names
 from clusterproof.checker.render.escape import printable
 from clusterproof.checker.reports.diagnostic import wrapped

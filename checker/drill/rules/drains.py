@@ -2,12 +2,12 @@
 
 from collections.abc import Iterator, Sequence
 
-from clusterproof.checker.drill.drain.factors import Condition
 from clusterproof.checker.drill.drain.records import PodRecord
 from clusterproof.checker.drill.model.outcome import Outcome, ServiceResult
 from clusterproof.checker.drill.model.story import Why
 from clusterproof.checker.drill.rules.facts import Facts
 from clusterproof.checker.drill.rules.present import first_sentence
+from clusterproof.checker.inputs.clusters.present.factors import Condition
 from clusterproof.checker.mistakes.notes import Note, note_on
 from clusterproof.checker.mistakes.rule import error, unchecked, warning
 from clusterproof.groups import grouped

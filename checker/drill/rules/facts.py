@@ -17,6 +17,7 @@ from clusterproof.checker.mistakes.rule import ManifestFacts
 from clusterproof.checker.reports.acceptance import Accepted
 from clusterproof.data_classes import frozen
 from clusterproof.models.kubernetes.api import NodeSpec
+from clusterproof.models.kubernetes.api.manifests import Manifests
 from clusterproof.models.kubernetes.explain.catalogue.target import Scaler
 from clusterproof.models.kubernetes.setup.workloads import Workload, full_name
 
@@ -26,6 +27,8 @@ class Facts(ManifestFacts):
     """Everything that rules look at. Planning sets the inputs, and the run adds the results."""
 
     request: Request
+    with_unselected: Manifests | None = None
+    """Also the objects of a running cluster that the user has not selected."""
     applications: Sequence[Application]
     cluster: DrilledCluster
     nodes: Sequence[NodeSpec]

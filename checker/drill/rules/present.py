@@ -6,7 +6,9 @@ from typing import Any
 from clusterproof.checker.drill.model.outcome import DAY, HOUR, WEEK, Grade, ServiceResult
 from clusterproof.checker.drill.rules.facts import Facts
 from clusterproof.checker.inputs.clusters.present.health import CRASHING, why_unready
+from clusterproof.checker.inputs.clusters.present.owners import pods_without_workload
 from clusterproof.checker.inputs.clusters.present.record import Present, RealWorkload
+from clusterproof.checker.inputs.clusters.shared_servers import shared_servers
 from clusterproof.checker.inputs.clusters.workers import workers_of
 from clusterproof.checker.mistakes.notes import WHOLE_CLUSTER, Basis, Note, note_on
 from clusterproof.checker.mistakes.rule import assumption, unchecked, warning
@@ -319,3 +321,26 @@ def other_namespaces(facts: Facts) -> Iterator[Note]:
     """A drain evicts the pods of all namespaces."""
     if facts.present.only_nodes and facts.request.namespace:
         yield Note(objects=WHOLE_CLUSTER, data={"namespace": facts.request.namespace})
+
+
+@unchecked(
+    "the other workloads of --nodes (use -f)",
+    "The other workloads in the file of the nodes, whose pods only take capacity. Give that file with -f.",
+)
+def other_workloads(facts: Facts) -> Iterator[Note]:
+    """They may take the free capacity first, or block a drain."""
+    beside_nodes = facts.manifests.selection.beside_nodes
+    if beside_nodes and any(
+        Ref("Pod", e.name, e.namespace) in beside_nodes for e in pods_without_workload(facts.manifests)
+    ):
+        yield Note(objects=WHOLE_CLUSTER)
+
+
+@unchecked(
+    "the loss of a needed server",
+    "The loss of {nodes}, because the control plane may not work without such a node.",
+)
+def needed_server(facts: Facts) -> Iterator[Note]:
+    """These nodes take pods, but no event loses them."""
+    if needed := tuple(each.name for each in shared_servers(facts.nodes) if not each.can_be_lost):
+        yield Note(objects=WHOLE_CLUSTER, data={"nodes": needed})

@@ -5,7 +5,7 @@ from typing import Any
 
 import attrs
 
-from clusterproof.checker.drill.plan.present import with_present_nodes
+from clusterproof.checker.drill.plan.present import among_other_pods
 from clusterproof.checker.drill.plan.shrinking import fewer_nodes
 from clusterproof.checker.drill.simulate.capacity import ROLLING
 from clusterproof.checker.drill.simulate.cluster import DrilledCluster
@@ -33,7 +33,7 @@ def drilled_cluster(
     sizes: the resources whose amounts on the nodes are known, None for all. Nodes have enough of the others.
     """
     applications, present = bare.applications, bare.present
-    topology = with_present_nodes(bare.topology, present)
+    topology = among_other_pods(bare.topology, present)
     cluster = attrs.evolve(
         bare,
         topology=topology if sizes is None else with_unlimited_capacity(topology, manifests, keep=sizes),

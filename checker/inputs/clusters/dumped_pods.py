@@ -1,4 +1,4 @@
-"""Puts what a dump shows of nodes and pods into the inputs of a check of events.
+"""Puts what a dump shows of nodes and pods into the inputs of a check.
 
 A workload of the manifests may have more and larger pods than it says. Any other pod takes room, too: it either stays
 on its node, which is then smaller, or it gets a workload that stands in for its controller.
@@ -164,13 +164,13 @@ def unhealthy_nodes(topology: api.Topology) -> dict[str, tuple[api.Taint, ...]]:
     return {name: each.taints for name, each in topology.status.nodes.items() if each.taints}
 
 
-def with_dumped_state(topology: api.Topology, dumped: DumpedPods) -> api.Topology:
+def with_dumped_state(topology: api.Topology, staying: Sequence[PodStatus]) -> api.Topology:
     """The nodes with the taints of their conditions, and without the room that the staying pods take."""
     taints = unhealthy_nodes(topology)
     nodes = (attrs.evolve(each, taints=(*each.taints, *taints.get(each.name, ()))) for each in topology.nodes)
     control_planes = {each.name for each in topology.nodes if each.has_assumed_static_pods}
-    static = grouped((each.node, each) for each in dumped.staying if each.is_mirror and each.node in control_planes)
-    others = as_other_pods(each for each in dumped.staying if not (each.is_mirror and each.node in control_planes))
+    static = grouped((each.node, each) for each in staying if each.is_mirror and each.node in control_planes)
+    others = as_other_pods(each for each in staying if not (each.is_mirror and each.node in control_planes))
     return with_other_pods(attrs.evolve(topology, nodes=tuple(nodes)), [*others, *_beyond_the_usual(static)])
 
 

@@ -6,11 +6,12 @@ import re
 from collections import Counter
 from collections.abc import Mapping, Sequence
 from math import ceil
-from typing import Any, Literal
+from typing import Any, Literal, Self
 
 import attrs
 
 from clusterproof.checker.inputs.targets.errors import UsageError
+from clusterproof.checker.inputs.targets.release import Release
 from clusterproof.checker.inputs.targets.request import Request
 from clusterproof.checker.inputs.targets.startup import duration_seconds
 from clusterproof.data_classes import frozen
@@ -63,6 +64,9 @@ PROVIDERS: Mapping[str, Replacement] = {
 _AUTO_MODE = ("eks.amazonaws.com/compute-type", "auto")
 _AUTO_MODE_REPAIR_SECONDS = 1800
 """EKS repairs nodes by default only in Auto Mode: https://docs.aws.amazon.com/eks/latest/userguide/node-repair.html"""
+_SPOT = {("kubernetes.azure.com/scalesetpriority", "spot"), ("cloud.google.com/gke-spot", "true")}
+"""These are drained without a surge node: https://learn.microsoft.com/azure/aks/spot-node-pool"""
+
 _POOL_LABELS = {
     "karpenter.sh/nodepool": "karpenter",
     "eks.amazonaws.com/nodegroup": "eks",
@@ -78,13 +82,35 @@ Pools = Mapping[str, tuple[str, Replacement]]
 """The name and the replacement of the pool of each worker that is replaced."""
 
 
+@frozen(kw_only=True)
+class PoolSettings:
+    """What the user says about the replacement of workers."""
+
+    chosen: Replacement | None = None
+    overrides: Mapping[str, Any] = attrs.Factory(dict)
+    is_set: bool = False
+    knows_spot_nodes: bool = True
+
+    @classmethod
+    def of(cls, request: Request) -> Self:
+        """Raises UsageError for wrong settings."""
+        return cls(
+            chosen=PROVIDERS[request.choice("replacement", *PROVIDERS)] if "replacement" in request.settings else None,
+            overrides=_overrides(request),
+            is_set=any(key in SETTINGS for key, _ in request.settings.items() - {("node_repair", "none")}),
+            knows_spot_nodes=request.dumps_read_by >= Release.V0_8,
+        )
+
+
 def provider_of(node: NodeSpec) -> tuple[str, Replacement] | None:
     """The pool of a node, and how its provider replaces it by default; None if no label tells."""
     return next(((node.labels[key], PROVIDERS[by]) for key, by in _POOL_LABELS.items() if key in node.labels), None)
 
 
-def pools_of(request: Request, nodes: Sequence[NodeSpec], written: Sequence[WrittenObject], *, is_asked: bool) -> Pools:
-    """The pools of the workers whose provider is known. Raises UsageError for wrong settings.
+def pools_of(
+    settings: PoolSettings, nodes: Sequence[NodeSpec], written: Sequence[WrittenObject], *, is_asked: bool
+) -> Pools:
+    """The pools of the workers whose provider is known.
 
     is_asked: whether the user asked for a replacement. If no provider is known, all workers then form one pool.
     """
@@ -95,20 +121,22 @@ def pools_of(request: Request, nodes: Sequence[NodeSpec], written: Sequence[Writ
     named = {node.name: provider for node in workers if (provider := provider_of(node))}
     sizes, found = Counter(pool for pool, _ in named.values()), {}
     automatic = {node.name for node in workers if _AUTO_MODE in node.labels.items()}
+    spot = {node.name for node in workers if settings.knows_spot_nodes and _SPOT & node.labels.items()}
     for name, (pool, default) in named.items():
         is_described = default is PROVIDERS["karpenter"] and pool in node_pools
         how = _karpenter_replacement(node_pools[pool], sizes[pool]) if is_described else default
         if name in automatic:
             how = attrs.evolve(how, repair_seconds=_AUTO_MODE_REPAIR_SECONDS)
+        if name in spot and default is not PROVIDERS["karpenter"]:
+            how = attrs.evolve(how, new_nodes_first="none")
         found[name] = pool, how
-    is_set = any(key in SETTINGS for key, _ in request.settings.items() - {("node_repair", "none")})
-    if not found and (node_pools or is_asked or is_set):
+    if not found and (node_pools or is_asked or settings.is_set):
         described = [_karpenter_replacement(each, len(workers)) for each in node_pools.values()]
         how = max(described, key=lambda each: each.at_a_time(len(workers)), default=Replacement())
         found = {node.name: ("", how) for node in workers}
-    chosen = PROVIDERS[request.choice("replacement", *PROVIDERS)] if "replacement" in request.settings else None
-    overrides = _overrides(request)
-    found = {name: (pool, attrs.evolve(chosen or how, **overrides)) for name, (pool, how) in found.items()}
+    found = {
+        name: (pool, attrs.evolve(settings.chosen or how, **settings.overrides)) for name, (pool, how) in found.items()
+    }
     return {name: (pool, how) for name, (pool, how) in found.items() if how.at_a_time(1)}
 
 

@@ -49,7 +49,8 @@ def modelled_others(
         return [_as_in_0_6(_moving(each, names)) for each in _alike(moving, lambda _: ())], staying
     placed = [*map(placed_pod, workloads_of(manifests)), *{e.workload: as_placed(e) for e in moving}.values()]
     keys = _selected_keys(manifests, placed)
-    stand_ins = [_moving(each, names) for each in _alike(moving, partial(_ties, keys))]
+    claims = {*map(Ref.to, manifests.persistent_volume_claims)} if release >= Release.V0_8 else set()
+    stand_ins = [_moving(each, names, claims) for each in _alike(moving, partial(_ties, keys, claims))]
     occupied = {each.node for each in listed_pods(manifests, topology)}
     added = [each for each in topology.nodes if each.name not in occupied]
     unselected = []
@@ -74,10 +75,16 @@ def _alike(pods: Sequence[PodStatus], ties: Callable[[PodStatus], object]) -> It
         yield from grouped(keyed).values()
 
 
-def _ties(keys: Collection[str], pod: PodStatus) -> object:
+def _ties(keys: Collection[str], claims: Collection[Ref], pod: PodStatus) -> object:
     """What connects a pod to other objects, such as the label by which a budget selects only the primary."""
     labels = sorted(each for each in pod.labels.items() if each[0] in keys)
-    return labels, rules_about_pods(with_general_rules(pod))
+    return labels, rules_about_pods(with_general_rules(pod)), _known_claims(pod, claims)
+
+
+def _known_claims(pod: PodStatus, claims: Collection[Ref]) -> tuple[str, ...]:
+    """The claims of a pod if all were read, and otherwise none."""
+    are_read = all(Ref("PersistentVolumeClaim", each, pod.namespace) in claims for each in pod.spec.claims)
+    return pod.spec.claims if are_read else ()
 
 
 def _selected_keys(manifests: api.Manifests, placed: Iterable[PlacedPod]) -> set[str]:
@@ -110,10 +117,10 @@ def _is_selected(pod: PodStatus, manifests: api.Manifests, placed: Iterable[Plac
     return (is_served and not pod.is_mirror) or any(is_constrained_by(each, as_placed(pod)) for each in placed)
 
 
-def _moving(pods: Sequence[PodStatus], names: set[str]) -> StandIn:
+def _moving(pods: Sequence[PodStatus], names: set[str], claims: Collection[Ref] = ()) -> StandIn:
     """An unknown controller may replace a pod at once, as a Deployment does."""
     kind = api.StatefulSet if pods[0].workload[0] == "StatefulSet" else api.Deployment
-    return _stand_in(kind, pods, pods[0].spec.required_node_affinity, names)
+    return _stand_in(kind, pods, pods[0].spec.required_node_affinity, names, _known_claims(pods[0], claims))
 
 
 def _staying(pods: Sequence[PodStatus], nodes: Collection[str], topology: api.Topology, names: set[str]) -> StandIn:
@@ -133,6 +140,7 @@ def _stand_in(
     pods: Sequence[PodStatus],
     node_affinity: tuple[api.NodeSelectorTerm, ...] | None,
     names: set[str],
+    claims: tuple[str, ...] = (),
 ) -> StandIn:
     """A stand-in with all rules of its pods. names: the full names that are taken, to which it adds its own."""
     _, namespace, owner = pods[0].workload
@@ -145,6 +153,7 @@ def _stand_in(
         Successor.of(bare, pods).with_all_rules(bare),
         containers=tuple(attrs.evolve(each, limits=pod_limits(real)) for each in bare.containers),
         required_node_affinity=node_affinity,
+        claims=claims,
         tolerations=real.tolerations,
         preemption_policy=real.preemption_policy,
         stated=Stated(is_admitted=True),

@@ -32,7 +32,7 @@ def patched_inputs(inputs: Inputs, request: Request, changes: Sequence[Suggested
     Raises ManifestError if Kubernetes would refuse the result, and UsageError if a setting would hide a change.
     """
     for more in added_nodes(changes):
-        inputs = _with_more_nodes(inputs, more, request.release)
+        inputs = _with_more_nodes(inputs, more, request.dumps_read_by)
     changes = [each for each in changes if not added_nodes([each])]
     if not changes:
         return inputs
@@ -73,13 +73,20 @@ def _in_the_same_cluster(old: Manifests, new: Manifests) -> Manifests:
     )
     stored = {each.key for each in old.written if each.is_stored and each.key[1:] not in anew}
     written = tuple(attrs.evolve(each, is_stored=each.key in stored) for each in new.written)
-    return attrs.evolve(new, status=status, written=written, omitted=old.omitted, secret_values=old.secret_values)
+    return attrs.evolve(
+        new,
+        status=status,
+        written=written,
+        selection=old.selection,
+        omitted=old.omitted,
+        secret_values=old.secret_values,
+    )
 
 
 def _with_more_nodes(inputs: Inputs, more: MoreNodes, release: Release) -> Inputs:
     """A dump shows no pods on the new nodes, so they get those of the DaemonSets on the node that they copy."""
     topology = inputs.topology
-    nodes = with_dumped_state(topology, dumped_pods(inputs.applied[0], topology, release)).nodes
+    nodes = with_dumped_state(topology, dumped_pods(inputs.applied[0], topology, release).staying).nodes
     like = next((each for each in nodes if each.name == more.like), None)
     if like is None:
         raise UsageError(f"{more.like} is only assumed; describe your nodes with --nodes FILE")

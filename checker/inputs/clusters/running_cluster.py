@@ -1,83 +1,126 @@
-"""Prepares the inputs of a check of events for the running cluster that a dump shows."""
+"""Prepares the cluster that the input shows. The drill, and checks with and without events, all begin here.
+
+Nothing in this module knows which command asks. A command that simplifies the result has to say so in its report.
+"""
 
 from __future__ import annotations
 
-from collections.abc import Iterator
-from functools import partial
+from functools import cached_property
 
 import attrs
 
-from clusterproof.checker.inputs.clusters.comparison.first_state import (
-    Comparison,
-    compared_with_the_dump,
-    health_contradictions,
-)
+from clusterproof.checker.inputs.clusters.comparison.first_state import Comparison, compared_with_the_dump
 from clusterproof.checker.inputs.clusters.dumped_pods import DumpedPods, dumped_pods, with_dumped_state, with_successors
-from clusterproof.checker.inputs.clusters.facts.dependencies.dependency import service_name
-from clusterproof.checker.inputs.clusters.inputs import Inputs, reads_dumped_state
-from clusterproof.checker.inputs.clusters.present.reading import read_present
+from clusterproof.checker.inputs.clusters.inputs import Inputs
+from clusterproof.checker.inputs.clusters.node_pools import PoolSettings
+from clusterproof.checker.inputs.clusters.present.owners import listed_pods
+from clusterproof.checker.inputs.clusters.present.pools import growing_pools
+from clusterproof.checker.inputs.clusters.present.reading import joined_status, read_present
 from clusterproof.checker.inputs.clusters.present.record import Present
 from clusterproof.checker.inputs.clusters.present.stand_ins import with_stand_ins
 from clusterproof.checker.inputs.clusters.present.successors import with_injections
-from clusterproof.checker.inputs.clusters.selecting import services_by_workload
+from clusterproof.checker.inputs.clusters.selected_part import selected_part
+from clusterproof.checker.inputs.clusters.shared_servers import with_shared_servers
 from clusterproof.checker.inputs.targets.release import Release
-from clusterproof.checker.inputs.targets.request import Request
-from clusterproof.checker.results.contradiction import Contradiction
 from clusterproof.data_classes import frozen
 from clusterproof.models.kubernetes import api
 from clusterproof.models.kubernetes.api.refs import Ref
+from clusterproof.models.kubernetes.setup.initial.groups import names_in
 from clusterproof.models.kubernetes.setup.workloads import workloads_of
 
 
-@frozen(kw_only=True, eq=False)
-class RunningCluster:
-    """The inputs with the stand-ins and the successors, and what the dump says about them."""
-
-    inputs: Inputs
-    dumped: DumpedPods = attrs.Factory(DumpedPods)
-    present: Present = attrs.Factory(Present)
-    comparison: Comparison = attrs.Factory(Comparison)
-
-    @classmethod
-    def of(cls, inputs: Inputs, request: Request) -> RunningCluster:
-        """Without described nodes, no model has the stand-ins, but their health and their budgets still count."""
-        (first, *later), topology, release = inputs.applied, inputs.topology, request.release
-        if not reads_dumped_state(request) or not (request.nodes or shows_workloads(first)):
-            return cls(inputs=inputs)
-        if release >= Release.V0_7 and not later:  # otherwise a label alone would start a rollout
+def running_cluster(inputs: Inputs, settings: PoolSettings, release: Release) -> RunningCluster:
+    """The cluster of some inputs as they were read."""
+    (first, *later), topology = inputs.applied, inputs.topology
+    if release >= Release.V0_7:
+        topology = with_shared_servers(topology, listed_pods(first, topology), release)
+        if not later:  # otherwise a label alone would start a rollout
             first = with_injections(first)
-        dumped = dumped_pods(first, topology, release)
-        complete = with_stand_ins(first, dumped.lasting)
-        present = read_present(complete, topology, [*workloads_of(complete)])
-        # A stand-in is a copy of its pods already.
-        own = attrs.evolve(present, workloads={k: v for k, v in present.workloads.items() if k not in dumped.stand_ins})
-        successors = partial(with_successors, present=own, release=release)
-        complete = successors(complete)
-        rows = {name for name in own.workloads if request.namespace in ("", Ref.named(name).namespace)}
-        real_nodes = topology if request.nodes else attrs.evolve(topology, nodes=())
-        comparison = compared_with_the_dump(complete, present, real_nodes, rows)
-        if request.nodes:
-            first, later, topology = complete, [*map(successors, later)], with_dumped_state(topology, dumped)
-        else:
-            dumped = DumpedPods()
-        if release >= Release.V0_7:
-            budgets = (e for e in first.pod_disruption_budgets if str(Ref.to(e)) not in comparison.budgets.relaxable)
-            first = attrs.evolve(first, pod_disruption_budgets=tuple(budgets))
-        inputs = attrs.evolve(inputs, applied=(first, *later), topology=topology)
-        return cls(inputs=inputs, dumped=dumped, present=present, comparison=comparison)
+    pools = tuple(growing_pools(first, joined_status(first, topology), topology.nodes, settings))
+    return RunningCluster(attrs.evolve(inputs, applied=(first, *later), topology=topology, pools=pools), release)
 
 
-def shows_workloads(manifests: api.Manifests) -> bool:
-    """Whether some manifests say how their workloads are doing."""
-    return bool(manifests.status.pods or manifests.status.workloads)
+@frozen(eq=False)
+class RunningCluster:
+    """The nodes with their roles, health and foreign pods, the successors, and the pools."""
 
+    read: Inputs
+    """The objects as they were read, with the roles of the nodes, the pools, and the labels that admission adds."""
+    release: Release
 
-def unhealthy_now(inputs: Inputs) -> Iterator[Contradiction]:
-    """What a dump contradicts in a check without events, which has verdicts on Services, too."""
-    manifests = inputs.applied[0]
-    if not shows_workloads(manifests):
-        return
-    present = read_present(manifests, inputs.topology, [*workloads_of(manifests)])
-    services = services_by_workload(manifests)
-    for each in health_contradictions(manifests, present):
-        yield attrs.evolve(each, services=tuple(service_name(e) for name in each.workloads for e in services[name]))
+    @property
+    def has_state(self) -> bool:
+        """Whether the input says how nodes or workloads are doing."""
+        return self.release >= Release.V0_6 and self.read.shows_a_cluster
+
+    @cached_property
+    def dumped(self) -> DumpedPods:
+        """All pods that take capacity, with a stand-in for each owner that was not read."""
+        return dumped_pods(self.read.applied[0], self.read.topology, self.release) if self.has_state else DumpedPods()
+
+    @cached_property
+    def present(self) -> Present:
+        """The health of all workloads and stand-ins."""
+        if not self.has_state:
+            return Present()
+        present = read_present(self._with_stand_ins, self.read.topology, [*workloads_of(self._with_stand_ins)])
+        return attrs.evolve(present, pools=self.read.pools)
+
+    @cached_property
+    def comparison(self) -> Comparison:
+        """How the dump differs from a cluster in which every pod is new and ready."""
+        if not self.has_state:
+            return Comparison()
+        selection, topology = self.read.applied[0].selection, self.read.topology
+        rows = {name for name in self._own.workloads if Ref.named(name) in selection}
+        real_nodes = topology if self.read.has_real_nodes else attrs.evolve(topology, nodes=())
+        return compared_with_the_dump(self._complete, self.present, real_nodes, rows)
+
+    def whole(self) -> Inputs:
+        """All workloads and stand-ins. On assumed nodes, only the health and the budgets of the stand-ins count."""
+        if not (self.has_state and self.read.has_real_nodes):
+            return self._for_a_search(self.read)
+        applied = self._complete, *map(self._with_successors, self.read.applied[1:])
+        topology = with_dumped_state(self.read.topology, self.dumped.staying)
+        return self._for_a_search(attrs.evolve(self.read, applied=applied, topology=topology))
+
+    def selected(self) -> Inputs:
+        """Only the objects that the user asks about, as they are written."""
+        first, *later = self.read.applied
+        return attrs.evolve(self.read, applied=(selected_part(first), *later), with_unselected=first)
+
+    def among_fixed_pods(self) -> Inputs:
+        """The selected objects with their successors, on the capacity that all other pods leave where they are."""
+        inputs = self.selected()
+        if not (self.has_state and inputs.has_real_nodes):
+            return self._for_a_search(inputs)
+        own = names_in(inputs.applied)
+        others = (pod for name, pods in self.dumped.of_workload.items() if name not in own for pod in pods)
+        lasting = (each for each in others if each.workload[0] != "Job")
+        topology = with_dumped_state(inputs.topology, [*self.dumped.staying, *lasting])
+        applied = tuple(map(self._with_successors, inputs.applied))
+        return self._for_a_search(attrs.evolve(inputs, applied=applied, topology=topology))
+
+    def _for_a_search(self, inputs: Inputs) -> Inputs:
+        """No run may refute anything by a budget that its operator would relax. The comparison reports it."""
+        first, *later = inputs.applied
+        relaxable = self.comparison.budgets.relaxable if self.release >= Release.V0_7 else ()
+        budgets = tuple(each for each in first.pod_disruption_budgets if str(Ref.to(each)) not in relaxable)
+        return attrs.evolve(inputs, applied=(attrs.evolve(first, pod_disruption_budgets=budgets), *later))
+
+    @cached_property
+    def _with_stand_ins(self) -> api.Manifests:
+        return with_stand_ins(self.read.applied[0], self.dumped.lasting)
+
+    @cached_property
+    def _complete(self) -> api.Manifests:
+        return self._with_successors(self._with_stand_ins)
+
+    @cached_property
+    def _own(self) -> Present:
+        """Without the stand-ins, which are copies of their pods already."""
+        own = {name: each for name, each in self.present.workloads.items() if name not in self.dumped.stand_ins}
+        return attrs.evolve(self.present, workloads=own)
+
+    def _with_successors(self, manifests: api.Manifests) -> api.Manifests:
+        return with_successors(manifests, self._own, self.release)

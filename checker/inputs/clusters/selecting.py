@@ -5,9 +5,12 @@ from collections.abc import Iterable
 
 from clusterproof.checker.inputs.clusters.facts.dependencies.dependency import service_name
 from clusterproof.checker.inputs.clusters.workload_index import WorkloadIndex, labels_of_pods
+from clusterproof.groups import grouped
 from clusterproof.models.kubernetes import api
+from clusterproof.models.kubernetes.api.refs import Ref
 from clusterproof.models.kubernetes.api.selectors import matches, matches_labels
 from clusterproof.models.kubernetes.api.status import PodStatus
+from clusterproof.models.kubernetes.manifests.pod_specs import pod_origins
 from clusterproof.models.kubernetes.setup.workloads import Workload, full_name, workloads_of
 
 Selecting = api.Service | api.PodDisruptionBudget
@@ -64,6 +67,18 @@ def budgets_without_workload(manifests: api.Manifests) -> list[api.PodDisruption
     """The budgets whose selectors no workload matches: by mistake, or its pods are made elsewhere."""
     index = WorkloadIndex(workloads_of(manifests))
     return [each for each in manifests.pod_disruption_budgets if not selected(each, index)]
+
+
+def covered_by_budgets(manifests: api.Manifests) -> dict[Ref, list[str]]:
+    """For each budget, the full names of the workloads, the Jobs and the running pods that it selects."""
+    index = WorkloadIndex(workloads_of(manifests))
+    pods = [(each.owner, each.template.labels) for each in pod_origins(manifests)]
+    pods += ((Ref("Pod", each.name, each.namespace), each.labels) for each in manifests.status.pods)
+    near, found = grouped((ref.namespace, (ref, labels)) for ref, labels in pods), {}
+    for budget in manifests.pod_disruption_budgets:
+        own = (str(ref) for ref, labels in near.get(budget.metadata.namespace, ()) if matches(budget.selector, labels))
+        found[Ref.to(budget)] = [*dict.fromkeys((*map(full_name, selected(budget, index)), *own))]
+    return found
 
 
 def services_of_members(manifests: api.Manifests) -> list[str]:

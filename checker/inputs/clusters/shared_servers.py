@@ -2,16 +2,15 @@
 
 from __future__ import annotations
 
-from collections.abc import Collection
+from collections.abc import Collection, Iterable
 
 import attrs
 
-from clusterproof.checker.inputs.clusters.inputs import Inputs
+from clusterproof.checker.inputs.targets.release import Release
 from clusterproof.models.kubernetes.api import NodeSpec, Topology
-from clusterproof.models.kubernetes.api.status import HEALTH_TAINTS, READY_TAINTS
-from clusterproof.models.kubernetes.api.topology import ETCD_ROLE, has_quorum_without
+from clusterproof.models.kubernetes.api.status import HEALTH_TAINTS, READY_TAINTS, PodStatus
+from clusterproof.models.kubernetes.api.topology import ETCD_ROLE, K3S, OTHER_SERVER_LABELS, has_quorum_without
 
-INSTANCE_TYPE = "node.kubernetes.io/instance-type"
 _DOWN = frozenset(READY_TAINTS.values())
 
 
@@ -27,24 +26,33 @@ def needed_workers(topology: Topology) -> list[NodeSpec]:
     return [each for each in members if not _works_without(topology, each)]
 
 
-def with_shared_servers(inputs: Inputs) -> Inputs:
-    """The inputs in which each such node says whether it can be lost, and whether it has unlisted static pods."""
-    topology = inputs.topology
+def with_other_servers(topology: Topology) -> Topology:
+    """The cluster with the servers of MicroK8s and RKE1, whose control planes are no pods."""
+    servers = {each.name for each in topology.nodes if not each.labels.keys().isdisjoint(OTHER_SERVER_LABELS)}
+    nodes = (
+        attrs.evolve(each, role="control-plane", has_known_static_pods=True) if each.name in servers else each
+        for each in topology.nodes
+    )
+    return attrs.evolve(topology, nodes=tuple(nodes), is_managed=topology.is_managed and not servers)
+
+
+def with_shared_servers(topology: Topology, pods: Iterable[PodStatus], release: Release) -> Topology:
+    """The cluster in which each such node says whether it can be lost, and whether it has unlisted static pods."""
     shared = {each.name for each in shared_servers(topology.nodes)}
     if not shared:
-        return inputs
-    pods = (*inputs.applied[0].status.pods, *topology.status.pods)
+        return topology
     lists_static_pods = any(each.namespace == "kube-system" for each in pods)
 
     def marked(node: NodeSpec) -> NodeSpec:
         # k3s runs the control plane in its own process, which requests nothing from the scheduler.
-        is_known = lists_static_pods or node.labels.get(INSTANCE_TYPE) == "k3s"
-        return attrs.evolve(node, is_redundant=_works_without(topology, node), has_known_static_pods=is_known)
+        is_known = lists_static_pods or node.has_known_static_pods or K3S in node.labels.items()
+        is_redundant = _works_without(topology, node, assumes_etcd=release < Release.V0_8)
+        return attrs.evolve(node, is_redundant=is_redundant, has_known_static_pods=is_known)
 
     nodes = tuple(marked(each) if each.name in shared else each for each in topology.nodes)
-    return attrs.evolve(inputs, topology=attrs.evolve(topology, nodes=nodes))
+    return attrs.evolve(topology, nodes=nodes)
 
 
-def _works_without(topology: Topology, lost: NodeSpec) -> bool:
+def _works_without(topology: Topology, lost: NodeSpec, *, assumes_etcd: bool = False) -> bool:
     down = {name for name, each in topology.status.nodes.items() if any(t.key in _DOWN for t in each.taints)}
-    return has_quorum_without(topology.nodes, {*down, lost.name})
+    return has_quorum_without(topology.nodes, {*down, lost.name}, assumes_etcd=assumes_etcd)

@@ -10,13 +10,14 @@ import attrs
 
 from clusterproof.checker.inputs.clusters.cluster_facts import cluster_facts, scope_line, start_text
 from clusterproof.checker.inputs.clusters.cluster_scope import refuse_unknown_settings
+from clusterproof.checker.inputs.clusters.comparison.without_events import contradictions_without_events
+from clusterproof.checker.inputs.clusters.dumped_pods import as_described
 from clusterproof.checker.inputs.clusters.inputs import (
     Inputs,
     read_inputs,
 )
 from clusterproof.checker.inputs.clusters.own_components import own_components_of
 from clusterproof.checker.inputs.clusters.placement import Placement
-from clusterproof.checker.inputs.clusters.running_cluster import unhealthy_now
 from clusterproof.checker.inputs.clusters.whole import WholeCluster
 from clusterproof.checker.inputs.targets.builtins import with_manifests
 from clusterproof.checker.inputs.targets.division import with_only_changed_groups
@@ -76,13 +77,7 @@ def cluster_subject(title: str, request: Request, preparation: Preparation) -> S
     inputs = preparation.inputs or read_inputs(with_manifests(request))
     subject = _subject(title, request, inputs, preparation)
     changed = partial(_changed_subject, title, request, inputs, preparation.own, subject.groups)
-    return attrs.evolve(
-        subject,
-        inputs=inputs,
-        own=preparation.own,
-        prepare_changed=changed,
-        contradictions=() if request.is_on(RECOVERY) else tuple(unhealthy_now(inputs)),
-    )
+    return attrs.evolve(subject, inputs=inputs, own=preparation.own, prepare_changed=changed)
 
 
 def _changed_subject(
@@ -106,7 +101,8 @@ def _changed_subject(
 
 def _subject(title: str, request: Request, inputs: Inputs, preparation: Preparation) -> Subject:
     whole = WholeCluster.of(inputs, request, preparation)
-    return subject_in(whole, title, attrs.evolve(request, settings=whole.request.settings), preparation)
+    subject = subject_in(whole, title, attrs.evolve(request, settings=whole.request.settings), preparation)
+    return attrs.evolve(subject, contradictions=tuple(contradictions_without_events(whole)))
 
 
 def subject_in(whole: WholeCluster, title: str, request: Request, preparation: Preparation) -> Subject:
@@ -374,12 +370,15 @@ class CheckedCluster:
 
     def _subject_of(self, system: System[Any], start: str, groups: int = 1) -> Subject:
         """Wrap a system of this cluster with its description for the report."""
+        shown = self.inputs
+        if shown.with_unselected is not None:  # the user knows the nodes with their whole size
+            shown = attrs.evolve(shown, topology=as_described(shown.topology))
         return Subject(
             title=self.title,
             request=self.request,
             system=system,
-            scope=scope_line(self.inputs.topology, self.scope),
-            facts=cluster_facts(self.inputs, self.scope, start, groups),
+            scope=scope_line(shown.topology, self.scope),
+            facts=cluster_facts(shown, self.scope, start, groups),
             named=tuple(dict.fromkeys(map(dashed, self.request.properties))),
             is_cluster=True,
             file_warnings=(*self.whole.file_warnings, *_refusal_warnings(system)),

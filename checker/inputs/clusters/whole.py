@@ -26,6 +26,7 @@ from clusterproof.checker.inputs.clusters.facts.scalers import with_first_pods, 
 from clusterproof.checker.inputs.clusters.facts.targets import CheckedTargets, targets_of_check
 from clusterproof.checker.inputs.clusters.inputs import Inputs, file_warnings, not_modelled, reads_dumped_state
 from clusterproof.checker.inputs.clusters.node_choices import NodeChoices
+from clusterproof.checker.inputs.clusters.node_pools import PoolSettings
 from clusterproof.checker.inputs.clusters.noticed_nodes import notices_nodes
 from clusterproof.checker.inputs.clusters.own_components import with_own_actions
 from clusterproof.checker.inputs.clusters.own_nodes import few_of_each_kind, own_nodes, with_labels_of
@@ -34,9 +35,8 @@ from clusterproof.checker.inputs.clusters.placement import Placement
 from clusterproof.checker.inputs.clusters.present.record import Present
 from clusterproof.checker.inputs.clusters.presets import with_check_preset, with_enough_workers, with_events_preset
 from clusterproof.checker.inputs.clusters.quotas_in_events import with_quotas_for_events
-from clusterproof.checker.inputs.clusters.running_cluster import RunningCluster
+from clusterproof.checker.inputs.clusters.running_cluster import running_cluster
 from clusterproof.checker.inputs.clusters.settings import SCHEDULERS
-from clusterproof.checker.inputs.clusters.shared_servers import with_shared_servers
 from clusterproof.checker.inputs.clusters.user_actions import Names
 from clusterproof.checker.inputs.targets.builtins import with_manifests
 from clusterproof.checker.inputs.targets.errors import UsageError, unknown
@@ -57,6 +57,7 @@ from clusterproof.checker.inputs.targets.subject import Preparation
 from clusterproof.components import Action, Budget
 from clusterproof.data_classes import frozen
 from clusterproof.models.kubernetes.api.refs import Ref
+from clusterproof.models.kubernetes.api.status import PodStatus
 from clusterproof.models.kubernetes.check_scope import Scope
 from clusterproof.models.kubernetes.explain.catalogue.more_nodes import with_copies
 from clusterproof.models.kubernetes.manifests.limits import MAX_NODES
@@ -99,10 +100,10 @@ class WholeCluster:
         inputs = attrs.evolve(inputs, applied=tuple(map(with_first_pods, inputs.applied)))
         if request.release >= Release.V0_4:
             inputs = attrs.evolve(inputs, applied=tuple(with_minimum_of_keda(m, request.group) for m in inputs.applied))
-        if request.release >= Release.V0_7 and request.is_on(RECOVERY):
-            inputs = with_shared_servers(inputs)
-        running = RunningCluster.of(inputs, request)
-        inputs, nodes = with_dependencies(running.inputs, request), len(inputs.topology.nodes)
+        running = running_cluster(inputs, PoolSettings.of(request), request.dumps_read_by)
+        # Without events, nothing counts for the groups that a search leaves out, so it could not end on a whole dump.
+        prepared = running.whole() if request.is_on(RECOVERY) else running.among_fixed_pods()
+        inputs, nodes = with_dependencies(prepared, request), len(inputs.topology.nodes)
         if nodes > MAX_NODES and not (request.nodes and reads_dumped_state(request)):
             instead = "write --workers 3 --zones 3 for a smaller cluster, or use clusterproof drill"
             raise UsageError(f"the cluster has {nodes} nodes, and at most {MAX_NODES} can be checked; {instead}")
@@ -111,9 +112,9 @@ class WholeCluster:
         return cls(
             request=request,
             described=inputs,
-            without_needs=running.inputs,
+            without_needs=prepared,
             own=preparation.own,
-            dumped=running.dumped,
+            dumped=running.dumped if request.nodes else DumpedPods(),
             present=running.present,
             comparison=running.comparison,
         )
@@ -143,9 +144,25 @@ class WholeCluster:
         return frozenset(full_name(each.workload) for each in self.dumped.lasting)
 
     def has_row(self, workload: str) -> bool:
-        """Whether a workload gets cells. A stand-in does not, nor does a workload of a dump that `-n` leaves out."""
-        is_selected = self.request.namespace in ("", Ref.named(workload).namespace)
+        """Whether a workload gets cells. A stand-in does not, nor does one that the user has not selected."""
+        is_selected = Ref.named(workload) in self.described.applied[0].selection
         return is_selected and workload in self.names and workload not in self.stand_ins
+
+    def is_asked_about(self, pod: PodStatus) -> bool:
+        """Whether a pod is in a selected namespace, and not only in the file of the nodes."""
+        namespace = self.request.namespace or self.present.status.inventory.namespace
+        return namespace in ("", pod.namespace) and Ref("Pod", pod.name, pod.namespace) not in self._beside_nodes
+
+    def is_beside_nodes(self, workload: str) -> bool:
+        """Whether only the file of the nodes has a workload, or the pods of a stand-in."""
+        real = self.present.workloads.get(workload)
+        pods = {Ref("Pod", each.name, each.namespace) for each in real.all_pods} if real else set()
+        return Ref.named(workload) in self._beside_nodes or (bool(pods) and pods <= self._beside_nodes)
+
+    @cached_property
+    def _beside_nodes(self) -> frozenset[Ref]:
+        as_in_0_7 = (Ref("Pod", each.name, each.namespace) for each in self.described.topology.status.pods)
+        return self.described.applied[0].selection.beside_nodes.union(as_in_0_7)
 
     @cached_property
     def sizes(self) -> dict[str, Sizes]:

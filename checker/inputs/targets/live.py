@@ -132,12 +132,13 @@ def read_cluster(name: str, namespace: str, *, with_nodes: bool) -> str:
         found[deployments] = listed(deployments)
     with ThreadPoolExecutor(PARALLEL_CALLS) as threads:
         extras = threads.map(_if_possible, _extras(kubectl, versions))
-        outside = threads.submit(_pods_outside, kubectl, namespace)
+        budgets = threads.submit(_budgets_outside, kubectl, namespace)
+        outside = threads.submit(lambda: _pods_outside(kubectl, namespace, budgets.result() or ()))
         found |= zip(kinds, threads.map(listed, kinds), strict=True)
     missing = [kind for kind, items in found.items() if items is None]
     _refuse_without_workloads([kind for kind in missing if kind not in errors], namespace)
     items, owners = written_objects([item for kind in found if kind != _NODES for item in found[kind] or ()])
-    items += (item for each in (*extras, outside.result() or ()) for item in each)
+    items += (item for each in (*extras, outside.result() or (), budgets.result() or ()) for item in each)
     if is_confined:
         namespace = next((each for item in items if (each := item["metadata"].get("namespace"))), "of your context")
     listing = Listing(
@@ -147,6 +148,7 @@ def read_cluster(name: str, namespace: str, *, with_nodes: bool) -> str:
         gaps=[Gap(kind=each.name, makes_pods=each.makes_pods, error=errors.get(each, "")) for each in missing],
         is_confined=is_confined,
         has_pods_outside=outside.result() is not None,
+        has_budgets_outside=budgets.result() is not None,
         unknown_owners=[*map("/".join, owners)],
         context=kubectl.context,
         time=int(time.time()),
@@ -193,7 +195,7 @@ def _kinds(versions: Mapping[str, str], *, with_nodes: bool) -> Iterator[_Kind]:
 
 
 def _extras(kubectl: Kubectl, groups: Collection[str]) -> Iterator[Callable[[], list[Object]]]:
-    """The calls for what makes a drill more exact: certificates, Leases and memory use."""
+    """The calls for what makes an answer more exact: certificates, Leases, NodePools and memory use."""
     from clusterproof.models.kubernetes.manifests import live_objects
 
     everywhere = attrs.evolve(kubectl, scope=("-A",))
@@ -215,20 +217,35 @@ def _extras(kubectl: Kubectl, groups: Collection[str]) -> Iterator[Callable[[], 
     for group in (each for each in PLUGIN_POLICIES if each in groups):
         for kind in PLUGIN_POLICIES[group]:
             yield partial(kubectl.objects, f"{kind}.{group}", live_objects.name_only)
+    if "karpenter.sh" in groups:
+        yield partial(kubectl.objects, "nodepools.karpenter.sh", live_objects.reduced)
     if "metrics.k8s.io" in groups:
         yield metrics
     if "cert-manager.io" in groups:
         yield partial(kubectl.objects, "certificates.cert-manager.io", live_objects.dates_of_certificate)
 
 
-def _pods_outside(kubectl: Kubectl, namespace: str) -> list[Object] | None:
+def _budgets_outside(kubectl: Kubectl, namespace: str) -> list[Object] | None:
+    """The budgets of all other namespaces; None without a namespace, or if they cannot be listed."""
+    from clusterproof.models.kubernetes.manifests.live_objects import reduced
+
+    if not namespace:
+        return None
+    try:
+        found = attrs.evolve(kubectl, scope=("-A",)).objects("poddisruptionbudgets.policy", reduced)
+    except (ForbiddenError, UsageError):
+        return None
+    return [each for each in found if each["metadata"].get("namespace") != namespace]
+
+
+def _pods_outside(kubectl: Kubectl, namespace: str, budgets: Sequence[Object]) -> list[Object] | None:
     """The pods of all other namespaces; None without a namespace, or if they cannot be listed."""
     from clusterproof.models.kubernetes.manifests.live_objects import pods_outside, room_of_pod
 
     if not namespace:
         return None
     try:
-        return [*pods_outside(namespace, attrs.evolve(kubectl, scope=("-A",)).objects("pods", room_of_pod))]
+        return [*pods_outside(namespace, attrs.evolve(kubectl, scope=("-A",)).objects("pods", room_of_pod), budgets)]
     except (ForbiddenError, UsageError):
         return None
 

@@ -36,13 +36,18 @@ class Release(IntEnum):
     Placements that exchange equal zones count once, and the simulator finds them beside several control-plane nodes.
     Charts share a namespace unless they collide, typed values replace guessed ones, and KEDA can pause scaling in.
     """
+    V0_8 = 8
+    """Every command reads all of a dump, also in the file of the nodes. Stand-ins have the claims of their pods.
+
+    MicroK8s and RKE1 have servers, k3s may have an external database, and spot nodes get no surge node.
+    """
 
 
 NEWEST = max(Release)
 
 MODEL = "model"
 """The setting in which pinned tests name their release. Every check of events has it."""
-MODELS = {"0.4": Release.V0_5_FILES, "0.5": Release.V0_5, "0.6": Release.V0_6, "0.7": Release.V0_7}
+MODELS = {"0.4": Release.V0_5_FILES, "0.5": Release.V0_5, "0.6": Release.V0_6, "0.7": Release.V0_7, "0.8": Release.V0_8}
 """The newest release that each of its values allows. The first is the default."""
 NEWEST_MODEL = [*MODELS][-1]
 

@@ -228,6 +228,13 @@ class Request:
         return self.release if MODEL in self.settings else self.stored_by
 
     @property
+    def dumps_read_by(self) -> Release:
+        """The release by whose rules a dump is read. Releases 0.6 and 0.7 changed that only for checks of events."""
+        if self.rendered_by >= Release.V0_8:
+            return self.rendered_by
+        return self.release if self.is_on(RECOVERY) else min(self.release, Release.V0_5)
+
+    @property
     def names_a_question(self) -> bool:
         """Whether the user has said what to try or what must hold."""
         return bool(self.events or self.faults or self.actions or self.properties)

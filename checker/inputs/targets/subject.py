@@ -11,6 +11,7 @@ from attrs import field
 from clusterproof.checker import work_clock
 from clusterproof.checker.inputs.targets.manifest_changes import Recorded, recorded_fields
 from clusterproof.checker.inputs.targets.request import Request
+from clusterproof.checker.results.account import Entry
 from clusterproof.checker.results.capacity import Capacity
 from clusterproof.checker.results.contradiction import Contradiction
 from clusterproof.checker.results.mistake import Mistake
@@ -78,6 +79,8 @@ class Subject:
     """The mistakes that need no event; None if it does not ask about recovery, so that none were looked for."""
     contradictions: tuple[Contradiction, ...] = ()
     """What a dump shows to be broken now, as far as that concerns its questions."""
+    account: tuple[Entry, ...] = ()
+    """All that a check of events has to answer."""
     blind_spots: Mapping[str, str] = field(factory=dict)
     """What its input lacks, or its count of capacity ignores: a sentence for each code."""
     input_limits: tuple[Limit, ...] = ()

@@ -89,7 +89,7 @@ def wrong_selector(facts: ManifestFacts) -> Iterator[Note]:
             wrong = [key for key in selector if labels.get(key) != selector[key]]
             # A mutation is expected to add a label, but not to replace one that the template has.
             may_be_added = labels.keys().isdisjoint(wrong) and may_change_new_pods(manifests)
-            is_open = absence is Basis.ASSUMED or may_be_added or may_label_pods(manifests, workload)
+            is_open = _may_mean_other_pods(service, facts) or may_be_added or may_label_pods(manifests, workload)
             yield note(
                 Ref.to(workload),
                 case="open" if is_open else "",
@@ -98,6 +98,14 @@ def wrong_selector(facts: ManifestFacts) -> Iterator[Note]:
             )
         elif absence is Basis.READ and not _has_operator(manifests, ref.namespace):
             yield note(case="alone", wanted=",".join(f"{key}={value}" for key, value in selector.items()))
+
+
+def _may_mean_other_pods(service: api.Service, facts: ManifestFacts) -> bool:
+    """Whether a Service may not be meant for the workload of its name. An unrelated object does not excuse it."""
+    words = [service.metadata.name, *(service.selector or {}).values()]
+    near = (each for each in facts.coverage.parts if each.reaches(service.metadata.namespace))
+    is_related = any(not part.is_read or any(f"-{part.ref.name}-" in f"-{e}-" for e in words) for part in near)
+    return is_related or any(each.has_alternatives for each in facts.coverage.folders)
 
 
 def _without_pods(manifests: api.Manifests) -> Iterator[api.Service]:

@@ -4,13 +4,13 @@ from __future__ import annotations
 
 from collections import Counter
 from collections.abc import Iterable, Iterator, Mapping, Sequence
-from functools import partial
+from functools import cached_property, partial
 from itertools import islice
 
 from clusterproof.checker.inputs.clusters.dumped_pods import unhealthy_nodes
 from clusterproof.checker.inputs.clusters.events.catalogue import CHECKED_EVENTS
 from clusterproof.checker.inputs.clusters.whole import WholeCluster
-from clusterproof.checker.recovery.capacity.added_nodes import added_by
+from clusterproof.checker.recovery.capacity.added_nodes import added_by, lost_autoscalers
 from clusterproof.checker.recovery.capacity.moving import MovingPod, Order, Removal
 from clusterproof.checker.recovery.capacity.sums import is_short_in_every_order, room_left
 from clusterproof.checker.recovery.questions import Question
@@ -42,6 +42,16 @@ class CountedLoss:
     loss: Loss
     removal: Removal
     bad_orders: Sequence[Order]
+    held: frozenset[str]
+    """The workloads whose rules keep a pod from every other node, although the model has no excuse for them."""
+    lost_autoscalers: frozenset[str]
+    """Those that have no pod left in an order in which some pod needs a node."""
+
+    @cached_property
+    def unreplaced(self) -> set[str]:
+        """The workloads with a pod that is never evicted, although the model has no excuse for them."""
+        staying = ((pods, n) for pods, n in self.removal.leaving if not self.removal.is_replaced(pods))
+        return {pods.name for pods, n in staying if not (pods.has_no_successor or self.removal.may_wait(pods, n))}
 
     @property
     def stranded(self) -> set[str]:
@@ -149,7 +159,27 @@ class _Counter:
             is_proved_by_sum=bool(bad) and is_short_in_every_order(removal, held),
             added_by=added_by(self.growth, removal, bad),
         )
-        return CountedLoss(loss=loss, removal=removal, bad_orders=bad if loss.is_short else ())
+        return CountedLoss(
+            loss=loss,
+            removal=removal,
+            bad_orders=bad if loss.is_short else (),
+            held=frozenset(pod.pods.name for each in orders for pod in each.held if self._must_move(pod, removal)),
+            lost_autoscalers=frozenset(self._lost_autoscalers(removal, orders)),
+        )
+
+    def _must_move(self, pod: MovingPod, removal: Removal) -> bool:
+        """Whether a pod that its rules hold back has to run elsewhere, and would get no new node either."""
+        if removal.event.drains:  # the node returns
+            return not pod.pods.allowed
+        has_rivals = bool(pod.pods.rivals) and not removal.event.loses_a_zone
+        gets_a_node = has_rivals and self.growth and any(self.growth.offers(pod.pods, removal.event, pod.pods.allowed))
+        return not (gets_a_node or removal.may_wait(pod.pods, pod.home))
+
+    def _lost_autoscalers(self, removal: Removal, orders: Sequence[Order]) -> Iterator[str]:
+        for order in orders:
+            needs_a_node = order.without_room or any(not removal.may_wait(e.pods, e.home) for e in order.held)
+            if self.growth is not None and needs_a_node:
+                yield from lost_autoscalers(self.growth, removal, order)
 
     def _takes_the_last_worker(self, removal: Removal) -> bool:
         scope, away = removal.start.load.scope, {*removal.lost, *unhealthy_nodes(self.whole.inputs.topology)}

@@ -2,15 +2,12 @@
 
 from __future__ import annotations
 
-from collections import Counter
 from collections.abc import Sequence
 from functools import cached_property, partial
 
 import attrs
 
-from clusterproof.checker.recovery.capacity.neighbours import Neighbours, Residents
 from clusterproof.checker.recovery.room.bound import is_near
-from clusterproof.checker.recovery.room.load import take
 from clusterproof.checker.recovery.room.packing import Packing, Preference
 from clusterproof.checker.recovery.room.pods import Pods
 from clusterproof.data_classes import frozen
@@ -18,6 +15,7 @@ from clusterproof.groups import grouped
 from clusterproof.models.kubernetes import api
 from clusterproof.models.kubernetes.api.status import READY_TAINTS
 from clusterproof.models.kubernetes.components.effects import Effects
+from clusterproof.models.kubernetes.decisions.preemption import pick_one_node_for_preemption, select_victims_on_node
 from clusterproof.models.kubernetes.decisions.scheduling.filling import fits
 from clusterproof.models.kubernetes.decisions.taint_eviction import Action, Decision, process_pod_on_node
 from clusterproof.models.kubernetes.state.names import NodeId
@@ -86,18 +84,14 @@ class Removal:
     def _staying(self) -> Packing:
         """The pods that the event does not evict, with those of the DaemonSets."""
         packing = self.start.copy()
+        packing.lists_daemons = True
         for n in self.lost:
+            packing.terminating[n] = [e for e, _ in packing.on_node[n] if not self.event.drains and _is_evicted(e)]
             packing.on_node[n] = [e for e in packing.on_node[n] if not (self.event.drains or _is_evicted(e[0]))]
         for each in packing.load.daemon_sets:
             for n in each.nodes:
                 packing.on_node[n].append((each, each.requests))
         return packing
-
-    @cached_property
-    def _neighbours(self) -> Neighbours:
-        there, drains = self.start.on_node, self.event.drains
-        terminating = {n: [each for each, _ in there[n] if not drains and _is_evicted(each)] for n in self.lost}
-        return Neighbours(nodes=[*self.start.load.scope.nodes.values()], terminating=terminating)
 
     @cached_property
     def _scope(self) -> ClusterScope:
@@ -111,12 +105,9 @@ class Removal:
         load = self.start.load
         others = (n for part in pods.parts for n in part if n not in self.lost)
         nodes = tuple(n for n in others if not pods.volumes or is_near(load, pods, n, home))
-        # Of an unknown owner, neither the volumes are known, nor whether it replaces a pod that never restarts.
-        is_unknown = pods.is_stand_in and pods.is_certain and not pods.is_exact
-        is_tied = bool(pods.volumes) and home in self.lost and not self.event.drains
-        is_tied = is_tied and own_excuse(self._scope, pods.pool, NodeId(home)) is not None
+        is_tied = bool(pods.volumes) and home in self.lost and self.may_wait(pods, home)
         delay = 0 if self.event.drains else _eviction_of(pods).seconds or 0
-        return MovingPod(pods=pods, nodes=nodes, home=home, is_excused=is_unknown or is_tied, delay=delay)
+        return MovingPod(pods=pods, nodes=nodes, home=home, is_excused=pods.has_no_successor or is_tied, delay=delay)
 
     def placed(self, order: Sequence[MovingPod], prefer: Preference) -> Order:
         """Bind some of the new pods in order. A pod without a node is tried again after each success."""
@@ -139,15 +130,19 @@ class Removal:
             has_preemption=len(moved) > len(order),
         )
 
+    def may_wait(self, pods: Pods, home: str) -> bool:
+        """Whether the model excuses a workload while a lost node stays away."""
+        return not self.event.drains and own_excuse(self._scope, pods.pool, NodeId(home)) is not None
+
     def is_cordoned_out(self, pod: MovingPod) -> bool:
         """Whether all other nodes for the pod of a lost node are closed. These have no room, and excuse nothing."""
-        if pod.nodes or self.event.drains or own_excuse(self._scope, pod.pods.pool, NodeId(pod.home)):
+        if pod.nodes or self.event.drains or self.may_wait(pod.pods, pod.home):
             return False
         closed = (node for n, node in self._scope.nodes.items() if node.unschedulable and n not in self.lost)
         return any(is_meant_for(pod.pods.pod.spec, each) for each in closed)
 
     def _lacks_room(self, packing: Packing, pod: MovingPod) -> bool:
-        return any(self._neighbours.allowed(packing.on_node, pod.pods, pod.nodes)) or self.is_cordoned_out(pod)
+        return any(packing.allowed(pod.pods, pod.nodes)) or self.is_cordoned_out(pod)
 
     def _bind(self, packing: Packing, pod: MovingPod, prefer: Preference) -> list[MovingPod] | None:
         """Return the new pods for its victims, or None if it gets no node."""
@@ -155,50 +150,30 @@ class Removal:
         roomy = sorted(
             (n for n in pod.nodes if fits(pods.requests, packing.free[n])), key=partial(prefer, packing, pods)
         )
-        for n in self._neighbours.allowed(packing.on_node, pods, roomy):
+        for n in packing.allowed(pods, roomy):
             packing.put(pods, n)
             return []
-        if pods not in packing.load.preempting:
+        return self._preempt(packing, pod) if pods in packing.load.preempting else None
+
+    def _preempt(self, packing: Packing, pod: MovingPod) -> list[MovingPod] | None:
+        """The same, on the node that the scheduler's preemption chooses."""
+        infos = {n: packing.info(n, packing.load.pods) for n in packing.on_node}
+        new, everywhere = attrs.evolve(pod.pods.pod, volumes=()), [*infos.values()]
+        names = {n: [each.name for each, _ in packing.on_node[n]] for n in pod.nodes}
+        found = (select_victims_on_node(new, infos[n], everywhere, names[n]) for n in pod.nodes)
+        candidates = {each.node: each for each in found if each}
+        if not candidates:
             return None
-        for spares_daemons in (True, False):  # a DaemonSet's pod has no other node, so the shortage would remain
-            found = ((n, self._victims(packing, pods, n, spares_daemons=spares_daemons)) for n in pod.nodes)
-            if candidates := {n: own for n, own in found if own}:
-                break
-        else:
-            return None
-        # Source: pkg/scheduler/framework/preemption/preemption.go (pickOneNodeForPreemption)
-        n = min(candidates, key=lambda each: (candidates[each][0].pod.spec.priority, len(candidates[each])))
-        for victim in candidates[n]:
-            packing.remove(victim, n)
-        packing.put(pods, n)
-        return [self._new_pod(each, n) for each in candidates[n] if each.kind != "Pod"]
-
-    def _victims(self, packing: Packing, pods: Pods, n: str, *, spares_daemons: bool) -> list[Pods]:
-        """The pods that a new one preempts on a node, the most important first; none if that would not help.
-
-        Source: pkg/scheduler/framework/plugins/defaultpreemption/default_preemption.go (SelectVictimsOnNode)
-        """
-
-        def may_go(other: Pods) -> bool:
-            return other.pod.spec.priority < pods.pod.spec.priority and not (spares_daemons and other.is_daemon_set)
-
-        def is_allowed_beside(others: Residents) -> bool:
-            return any(self._neighbours.allowed({**packing.on_node, n: others}, pods, [n]))
-
-        lower = [each for each in packing.on_node[n] if may_go(each[0])]
-        kept = [each for each in packing.on_node[n] if not may_go(each[0])]
-        free, victims = Counter(packing.free[n]), []
-        for _, requests in lower:
-            take(free, requests, times=-1)
-        if not (lower and fits(pods.requests, free) and is_allowed_beside(kept)):
-            return []
-        for other, requests in sorted(lower, key=lambda each: -each[0].pod.spec.priority):
-            take(free, requests)
-            kept.append((other, requests))
-            if not fits(pods.requests, free) or (other.name in pods.related and not is_allowed_beside(kept)):
-                take(free, requests, times=-1)
-                victims.append(kept.pop()[0])
-        return victims
+        workloads = packing.load.pods
+        priorities = {name: workloads[name].pod.spec.priority for each in candidates.values() for name in each.victims}
+        best = [candidates[n] for n in pick_one_node_for_preemption([*candidates.values()], priorities)]
+        # Start times break a tie. The pod of a DaemonSet has no other node, so its loss is the worst choice.
+        chosen = max(best, key=lambda each: any(workloads[name].is_daemon_set for name in each.victims))
+        victims = [workloads[name] for name in chosen.victims]
+        for victim in victims:
+            packing.remove(victim, chosen.node)
+        packing.put(pod.pods, chosen.node)
+        return [self._new_pod(each, chosen.node) for each in victims if each.kind != "Pod"]
 
 
 def _as_evicted(order: Sequence[MovingPod]) -> list[MovingPod]:

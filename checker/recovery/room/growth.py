@@ -7,7 +7,7 @@ from collections.abc import Collection, Iterator, Mapping, Sequence
 from functools import cached_property
 from typing import NamedTuple
 
-from clusterproof.checker.inputs.clusters.present.pools import CLUSTER_AUTOSCALER, GrowingPool
+from clusterproof.checker.inputs.clusters.present.pools import KARPENTER, GrowingPool
 from clusterproof.checker.recovery.room.bound import Situation, Start, doubtful_situations
 from clusterproof.checker.recovery.room.load import Load, take
 from clusterproof.checker.recovery.room.packing import best_deployment
@@ -23,8 +23,10 @@ from clusterproof.models.kubernetes.state.names import NodeId
 from clusterproof.models.kubernetes.state.storage_scope import VolumeScope
 from clusterproof.properties.excuses import is_meant_for
 
-EXPENDABLE_BELOW = -10
-"""The Cluster Autoscaler adds no node for a pod with a lower priority, by default."""
+OTHER_MACHINE = (
+    "No node like the present ones would end the shortage, but Karpenter may add a machine of another type. "
+    "Machine types are not modelled; add such a Node to the input."
+)
 
 
 class Offer(NamedTuple):
@@ -52,8 +54,39 @@ class Growth:
             return
         names = {*nodes}
         for offer in (each for each in self._offers if each.like.name in names):
-            if (event.drains or not offer.pool.only_for_drains) and self._takes(offer, pods):
+            is_too_late = pods.name in offer.pool.run_by and self._may_lose_all(pods, event)
+            if (event.drains or not offer.pool.only_for_drains) and not is_too_late and self._takes(offer, pods):
                 yield offer
+
+    def _may_lose_all(self, pods: Pods, event: Effects) -> bool:
+        """Whether an event may leave a workload no pod until it gets a new node. Preemption needs none."""
+        is_on_one_node = pods.count == 1 or len(pods.homes) == 1
+        return event.takes_a_worker and is_on_one_node and pods not in self.load.preempting
+
+    def has_room_for_other_machines(self, workloads: Sequence[str]) -> bool:
+        """Whether the limits of Karpenter's pools leave room for one pod of each entry, on machines of any type."""
+        pools = [each for each in self.pools if each.by == KARPENTER]
+        left = [Counter({each.resource: each.left for each in pool.maximums}) for pool in pools]
+        for pods in map(self.load.pods.get, workloads):
+            if pods is None or pods.pending or pods.is_daemon_set:
+                return False
+            suitable = (room for pool, room in zip(pools, left, strict=True) if self._may_suit(pool, pods))
+            room = next((e for e in suitable if all(e[name] >= pods.requests.get(name, 1) for name in e)), None)
+            if room is None:
+                return False
+            take(room, pods.requests)
+        return bool(workloads)
+
+    def _may_suit(self, pool: GrowingPool, pods: Pods) -> bool:
+        """Whether a pod may run on some machine of a pool. Without its NodePool, only the size may differ."""
+        spec = pods.pod.spec
+        if not pool.takes(spec) or pods.name in pool.run_by:
+            return False
+        copies = (self._offer(pool, self.load.scope.nodes[NodeId(n)]) for n in pool.nodes)
+        if any(self._takes(each._replace(free=pods.requests), pods) for each in copies):
+            return True
+        is_tied = spec.node_name or spec.required_pod_affinity or any(len(e.nodes) == 1 for e in pods.volumes)
+        return pool.template is not None and not is_tied
 
     def adders(self, pods: Pods, event: Effects, start: Start) -> set[str] | None:
         """Who may have to add nodes, so that each new pod of a workload has room. None if that may not be enough."""
@@ -121,7 +154,7 @@ class Growth:
     def _takes(self, offer: Offer, pods: Pods) -> bool:
         """Whether a new node is as good for a pod as an empty original. Nothing may tie the pod to that machine."""
         spec, like, new = pods.pod.spec, offer.like, offer.new
-        if offer.pool.by == CLUSTER_AUTOSCALER and spec.priority < EXPENDABLE_BELOW:
+        if not offer.pool.takes(spec):
             return False
         if any(like.labels.get(e.topology_key) != new.labels.get(e.topology_key) for e in spec.required_pod_affinity):
             return False

@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 from collections import Counter
-from collections.abc import Callable, Iterable, Iterator, Sequence
+from collections.abc import Callable, Collection, Iterable, Iterator, Sequence
 from functools import partial
 from math import inf
 from typing import Any
@@ -15,12 +15,14 @@ from clusterproof.checker.recovery.room.load import Free, Load, take
 from clusterproof.checker.recovery.room.pods import Pods
 from clusterproof.data_classes import define
 from clusterproof.groups import grouped
+from clusterproof.models.kubernetes.components.scheduler import UNREACHABLE_NO_SCHEDULE
 from clusterproof.models.kubernetes.decisions.scheduling.filling import Amounts, fits
 from clusterproof.models.kubernetes.decisions.scheduling.inter_pod_affinity import inter_pod_affinity
 from clusterproof.models.kubernetes.decisions.scheduling.node_ports import node_ports
 from clusterproof.models.kubernetes.decisions.scheduling.node_resources_fit import SCORED_RESOURCES
 from clusterproof.models.kubernetes.decisions.scheduling.pod_topology_spread import pod_topology_spread
-from clusterproof.models.kubernetes.decisions.scheduling.snapshot import NodeInfo, PlacedPod
+from clusterproof.models.kubernetes.decisions.scheduling.snapshot import NodeInfo
+from clusterproof.models.kubernetes.state.names import NodeId
 
 _POD_FILTERS = (node_ports, pod_topology_spread, inter_pod_affinity)
 """The scheduler's filters that read other pods, apart from their resources."""
@@ -40,6 +42,10 @@ class Packing:
     """The pods that the dump lacks, each with its node."""
     left: list[Pods] = attrs.Factory(list)
     """One entry for each pod without a node."""
+    terminating: dict[str, list[Pods]] = attrs.Factory(dict)
+    """The evicted pods of each node that is away. No kubelet confirms their end, so anti-affinity still sees them."""
+    lists_daemons: bool = False
+    """Whether `on_node` also has the pods of DaemonSets, so that these can be preempted."""
 
     @classmethod
     def of_dump(cls, load: Load) -> Packing:
@@ -52,6 +58,7 @@ class Packing:
     def copy(self) -> Packing:
         """The same, for further changes."""
         free = {n: Counter(each) for n, each in self.free.items()}
+        assert not self.terminating
         return Packing(self.load, free, {n: [*each] for n, each in self.on_node.items()}, [*self.added], [*self.left])
 
     def place(self, order: Sequence[Pods], prefer: Preference, away: str = "") -> None:
@@ -93,13 +100,23 @@ class Packing:
 
     def allowed(self, pods: Pods, nodes: Iterable[str]) -> Iterator[str]:
         """Those of some nodes on which the rules about other pods allow one more pod."""
-        specs = self.load.scope.nodes.values()
-        infos = (NodeInfo(spec=each, pods=self._related_on(each.name, pods)) for each in specs)
-        return allowed_by_pod_rules(pods, nodes, infos)
+        if not pods.related and not pods.pod.spec.required_pod_affinity:
+            return iter(nodes)
+        infos = {n: self.info(n, pods.related) for n in self.on_node}
+        everywhere = [*infos.values()]
+        return (n for n in nodes if not any(each(pods.pod, infos[n], everywhere) for each in _POD_FILTERS))
 
-    def _related_on(self, n: str, pods: Pods) -> tuple[PlacedPod, ...]:
-        there = (*(each for each, _ in self.on_node[n]), *(each for each in self.load.daemon_sets if n in each.nodes))
-        return tuple(attrs.evolve(each.pod, node=n) for each in there if each.name in pods.related)
+    def info(self, n: str, workloads: Collection[str]) -> NodeInfo:
+        """A node as the scheduler sees it, with only the pods of some workloads."""
+        node, there = self.load.scope.nodes[NodeId(n)], [*self.on_node[n]]
+        if not self.lists_daemons:
+            there += ((each, each.requests) for each in self.load.daemon_sets if n in each.nodes)
+        seen = [each.on(n, requests) for each, requests in there if each.name in workloads]
+        if n not in self.terminating:
+            return NodeInfo(spec=node, pods=tuple(seen))
+        seen += (attrs.evolve(e.pod, node=n, terminating=True) for e in self.terminating[n] if e.name in workloads)
+        # A spread that honours taints no longer waits for this node.
+        return NodeInfo(spec=node, taints=(*node.taints, UNREACHABLE_NO_SCHEDULE), pods=tuple(seen))
 
     def nodes_of(self, pods: Pods) -> list[str]:
         """The node of each pod of a workload."""
@@ -110,15 +127,6 @@ class Packing:
         daemons = ((each, n) for each in self.load.daemon_sets for n in sorted(each.nodes - each.homes))
         further = grouped((each.name, n) for each, n in (*daemons, *self.added))
         return Placement(has_dump=any(each.placed for each in self.load.pods.values()), further=further)
-
-
-def allowed_by_pod_rules(pods: Pods, nodes: Iterable[str], infos: Iterable[NodeInfo]) -> Iterator[str]:
-    """Those of some nodes on which these rules allow one more pod. infos: all nodes, read only if it has a rule."""
-    if not pods.related and not pods.pod.spec.required_pod_affinity:
-        return iter(nodes)
-    by_name = {each.spec.name: each for each in infos}
-    everywhere = [*by_name.values()]
-    return (n for n in nodes if not any(each(pods.pod, by_name[n], everywhere) for each in _POD_FILTERS))
 
 
 def by_scores(packing: Packing, pods: Pods, n: str) -> tuple[int, float]:

@@ -7,6 +7,8 @@ from collections.abc import Collection, Iterator, Mapping, Sequence
 from functools import cached_property
 from typing import NamedTuple
 
+import attrs
+
 from clusterproof.checker.inputs.clusters.autoscaled import Sizes
 from clusterproof.checker.inputs.clusters.dumped_pods import DumpedPods
 from clusterproof.checker.inputs.clusters.node_choices import NodeChoices
@@ -83,15 +85,28 @@ class Pods:
     """Whether its pods run to completion."""
     has_init_containers: bool
     is_stand_in: bool
+    has_no_successor: bool
+    """Whether it is a stand-in whose owner is not expected to replace a pod."""
     is_certain: bool
     """Whether the places, the number and the next size of its pods are known."""
     is_exact: bool
     """Whether their rules are known, too, so that a simulation may move them."""
+    _on_nodes: dict[str, PlacedPod] = attrs.field(init=False, factory=dict)
 
     @property
     def pod(self) -> PlacedPod:
         """A new pod, as the scheduler sees it."""
         return self.pool.templates[0]
+
+    def on(self, node: str, requests: Amounts) -> PlacedPod:
+        """One of its pods on a node. A running pod may request less than a new one."""
+        if node not in self._on_nodes:
+            self._on_nodes[node] = attrs.evolve(self.pod, node=node)
+        if requests == self.requests:
+            return self._on_nodes[node]
+        overhead = Counter(self.pod.spec.overhead)
+        overhead.subtract(Counter(self.requests) - Counter(requests))
+        return attrs.evolve(self.pod, node=node, spec=attrs.evolve(self.pod.spec, overhead=dict(overhead)))
 
     @cached_property
     def size(self) -> Size:
@@ -187,8 +202,8 @@ class PodsReader:
         pending, stranded = sum(not e.node for e in dumped), sum(e.node in self.unhealthy for e in dumped)
         is_daemon_set = isinstance(owner, api.DaemonSet)
         ends = Ref.named(pool.name).kind in JOB_KINDS or pod.spec.restart_policy != "Always"
-        # The claim of a stand-in may keep it in its zone. If it is local, its pod waits only for its own old place.
-        is_zonal = stand_in is not None and stand_in.has_claims
+        # An unread claim may keep a stand-in in its zone. If it is local, its pod waits only for its own old place.
+        is_zonal = stand_in is not None and stand_in.has_unknown_claims
         has_its_number = is_daemon_set or len(dumped) <= _count(owner)
         may_shrink = pool.name in self.dumped.of_unclear_size
         is_certain = has_its_number and not stranded and not may_shrink
@@ -209,6 +224,7 @@ class PodsReader:
             ends=ends or (stand_in is not None and stand_in.ends),
             has_init_containers=any(each.init_containers for each in (pod.spec, *(one.spec for one in dumped))),
             is_stand_in=stand_in is not None,
+            has_no_successor=stand_in is not None and not stand_in.is_replaced,
             is_certain=is_certain,
             is_exact=is_certain and (stand_in is None or stand_in.is_exact),
         )

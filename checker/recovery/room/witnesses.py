@@ -52,7 +52,7 @@ class Witnesses:
     """Whether all time is over, so that even a simulation that has begun is dropped."""
     found: list[Failure] = attrs.field(init=False, factory=list)
     without_row: list[PropertyResult] = attrs.field(init=False, factory=list)
-    """The shortages that strike only pods without a row."""
+    """The shortages of the pods without a row. Whoever accepts that of a row has not accepted these."""
     _deployed: set[Pods] = attrs.field(init=False, factory=set)
     """The workloads whose first deployment has been tried."""
     _suspects: Suspects = attrs.field(init=False)
@@ -91,7 +91,7 @@ class Witnesses:
             failures += (Failure(question, attrs.evolve(failures[0].result, object_name=e), (e,)) for e in others)
         with_row = [each for each in failures if any(map(has_row, each.workloads))]
         self.found += with_row
-        self.without_row += (each.result for each in failures if not with_row)
+        self.without_row += (each.result for each in failures if each not in with_row)
 
     def _bad_orders(
         self, question: Question, losses: Sequence[CountedLoss], judged: set[str]

@@ -68,6 +68,8 @@ class Stalling:
 
     timing: Timing
     row_of: Callable[[int], Any]
+    on_discard: Callable[[], None] = lambda: None
+    """Is called when a loop gives way to `other_loop`."""
 
     def stalled_by(self, loop: Steps) -> set[int]:
         """The timers that a loop stalls."""
@@ -85,6 +87,7 @@ class Stalling:
 
         components: all fair components, because finding nothing is a proof. The first one with such a loop is used.
         """
+        self.on_discard()
         for component in components:
             states = sorted(component, key=lambda state: (costs[state], state))
             start = next(state for state in states if wanted[state])

@@ -27,6 +27,7 @@ from clusterproof.claims import RESPONSES
 from clusterproof.data_classes import frozen
 from clusterproof.errors import ImpureError, UnsupportedStep, UserCodeError
 from clusterproof.fairness import Fairness
+from clusterproof.limits import Limit, LimitKind
 from clusterproof.runtime.compiled import Compiled
 from clusterproof.runtime.instances import Instance, PropertyInstance, Step
 from clusterproof.wording import dashed
@@ -63,6 +64,7 @@ class EngineAnswer:
     counterexamples: tuple[Counterexample, ...] = ()
     needs: str = ""
     """The action that the property needs and that never happened."""
+    limits: tuple[Limit, ...] = field(default=(), eq=False)
     reductions: frozenset[Reduction] = field(default=frozenset(), eq=False)
     """The reductions of the search that gave the answer."""
 
@@ -173,6 +175,8 @@ def answers(search: SearchState, findings: Sequence[Finding], find_loop: FindLoo
         answer = _answer(search, finding, loops, growing)
         if answer.verdict is not Verdict.REFUTED and skipped and finding.kind in LIVENESS:
             answer = EngineAnswer(instance=finding.instance, verdict=Verdict.UNDETERMINED, reason=skipped)
+        if answer.verdict is Verdict.PROVED and finding.has_discarded_loop and search.beyond:
+            answer = evolve(answer, limits=(Limit(LimitKind.DISCARDED_LOOP),))
         answers.append(answer)
     return answers
 

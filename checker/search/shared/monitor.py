@@ -97,6 +97,8 @@ class Finding:
     """
     error: Exception | None = None
     error_location: Location | None = None
+    has_discarded_loop: bool = False
+    """Whether a loop breaks it, but does not count because it stalls a timer."""
     wants_step: bool = field(init=False)
 
     def __attrs_post_init__(self) -> None:
@@ -121,6 +123,10 @@ class Finding:
             return False
         return bool(self.claims) and self.claims == self.locations.keys()
 
+    def note_discarded_loop(self) -> None:
+        """Set `has_discarded_loop`."""
+        self.has_discarded_loop = True
+
     def note(self, says: str, location: Location) -> None:
         """Keep the nearest location for a claim."""
         known = self.locations.get(says)
@@ -137,6 +143,8 @@ class _StepGroup:
     """The slots that the properties have read."""
     passed: set[tuple[object, StepInfo | None]] = Factory(set)
     """The projections of steps that satisfy all the properties."""
+    has_discarded_loop: bool = False
+    """Whether a loop breaks it, but does not count because it stalls a timer."""
     wants_step: bool = field(init=False)
 
     def __attrs_post_init__(self) -> None:

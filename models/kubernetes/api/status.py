@@ -225,6 +225,10 @@ class ClusterStatus:
     """The CSI driver and the volume of each VolumeAttachment, by node."""
     lost_claims: frozenset[tuple[str, str]] = frozenset()
     """The namespace and name of each PersistentVolumeClaim in the phase Lost."""
+    quota_usage: Mapping[tuple[str, str], Mapping[str, int]] = Factory(dict)
+    """What each ResourceQuota has counted, by its namespace and name."""
+    unready_node_pools: frozenset[str] = frozenset()
+    """The names of the NodePools that Karpenter skips."""
     renewals: Mapping[str, int] = Factory(dict)
     """When each Lease in kube-system was last renewed."""
     runtime_classes: Mapping[str, PodSpec] = Factory(dict)

@@ -15,6 +15,7 @@ from clusterproof.models.kubernetes.api.storage import (
     VolumeKind,
 )
 from clusterproof.models.kubernetes.api.versions import DEFAULT_VERSION
+from clusterproof.models.kubernetes.api.yaml_nodes import ParsedDocument
 
 HOSTNAME = "kubernetes.io/hostname"
 """The label with the name of a node, which tells workers apart."""
@@ -27,6 +28,12 @@ REGION = "topology.kubernetes.io/region"
 
 CONTROL_PLANE_LABELS = ("node-role.kubernetes.io/control-plane", "node-role.kubernetes.io/master")
 """The labels that mark a control-plane node."""
+
+OTHER_SERVER_LABELS = ("node.kubernetes.io/microk8s-controlplane", "node-role.kubernetes.io/controlplane")
+"""The same in MicroK8s and RKE1."""
+
+K3S = ("node.kubernetes.io/instance-type", "k3s")
+"""The label of a node of k3s, with its value."""
 
 ETCD_ROLE = "node-role.kubernetes.io/etcd"
 """The label with which k3s and RKE2 mark the members of etcd."""
@@ -126,13 +133,22 @@ class Topology:
     not_modelled: tuple[str, ...] = ()
     """The fields of the cluster's own configuration that the model ignores, as in `Manifests`."""
     status: ClusterStatus = field(factory=ClusterStatus, repr=False, eq=False)
-    """The conditions of the nodes if they come from a cluster, and the pods that only the file of `--nodes` shows."""
+    """The conditions of the nodes if they come from a cluster, and the pods beside them if only these are read."""
+    other_objects: tuple[ParsedDocument, ...] = field(default=(), repr=False, eq=False)
+    """All else in the file of the nodes, until it is read with the manifests."""
 
 
-def has_quorum_without(nodes: Collection[NodeSpec], down: Collection[str]) -> bool:
-    """Whether an API server and a majority of etcd are left. Unless labels name the members, each server is one."""
+def has_quorum_without(nodes: Collection[NodeSpec], down: Collection[str], *, assumes_etcd: bool = False) -> bool:
+    """Whether an API server and a majority of etcd are left. Unless labels name the members, each server is one.
+
+    k3s labels its members, so servers without that label share an external database, unless `assumes_etcd`.
+    Source: https://docs.k3s.io/datastore/ha
+    """
     servers = {each.name for each in nodes if each.role != "worker"}
     if not servers:  # the control plane is managed
         return True
-    members = {each.name for each in nodes if ETCD_ROLE in each.labels} or servers
+    members = {each.name for each in nodes if ETCD_ROLE in each.labels}
+    if not (members or assumes_etcd) and all(K3S in each.labels.items() for each in nodes if each.name in servers):
+        return bool(servers.difference(down))
+    members = members or servers
     return bool(servers.difference(down)) and 2 * len(members.difference(down)) > len(members)

@@ -61,6 +61,7 @@ class Listing:
     """Whether the user has asked for all namespaces, and may read only one."""
     has_pods_outside: bool
     """Whether the pods outside the namespace were listed, too. Earlier dumps lack their owners and the Pending ones."""
+    has_budgets_outside: bool = False
     unknown_owners: Sequence[str]
     """The custom owners of pods that were not listed, as KIND/NAME."""
     context: str
@@ -123,6 +124,7 @@ def read_listing(record: Resource) -> Listing:
         gaps=[*map(_gap, record.items("spec", "gaps"))] or [Gap(kind=each) for each in texts("failed")],
         is_confined=record.value("spec", "is_confined") is True,
         has_pods_outside=record.value("spec", "has_pods_outside") is True,
+        has_budgets_outside=record.value("spec", "has_budgets_outside") is True,
         unknown_owners=texts("unknown_owners"),
         context=record.text("spec", "context"),
         time=time if type(time) is int and time > 0 else None,
@@ -149,6 +151,7 @@ def read_inventory(resources: Mapping[ObjectKey, Resource], listings: Sequence[L
     is_recorded = any(key[:2] == (GROUP, KIND) for key in resources)
     if is_recorded:
         complete = {(kind, _scope(kind, each.namespace)) for each in listings for kind in each.listed}
+        complete |= {("PodDisruptionBudget", EVERYWHERE) for each in listings if each.has_budgets_outside}
     else:
         complete = {*_kinds_that_occur([name for name, each in objects.items() if each.file in dumps])}
     has_nodes = any(kind == "Node" for kind, _, _ in objects)

@@ -26,7 +26,7 @@ from clusterproof.models.kubernetes.manifests.yaml_tree import Parts
 LAST_APPLIED = "kubectl.kubernetes.io/last-applied-configuration"
 _CONDITIONS: Parts = dict.fromkeys(("lastHeartbeatTime", "lastTransitionTime", "reason", "status", "type"), True)
 STATUS_PARTS: Parts = {
-    **dict.fromkeys(("allocatable", "nodeInfo", "completionTime", "phase"), True),
+    **dict.fromkeys(("allocatable", "capacity", "nodeInfo", "completionTime", "phase"), True),
     **dict.fromkeys(("availableReplicas", "currentReplicas", "desiredReplicas", "readyReplicas", "replicas"), True),
     **dict.fromkeys(("currentNumberScheduled", "desiredNumberScheduled", "numberReady"), True),
     **dict.fromkeys(("currentHealthy", "desiredHealthy", "disruptionsAllowed", "expectedPods"), True),
@@ -117,12 +117,13 @@ def room_of_pod(pod: Object) -> Object | None:
     return kept
 
 
-def pods_outside(namespace: str, pods: Sequence[Object]) -> Iterator[Object]:
-    """Those of all pods that are in other namespaces, with only the labels that decide where some pod may go.
+def pods_outside(namespace: str, pods: Sequence[Object], budgets: Sequence[Object] = ()) -> Iterator[Object]:
+    """Those of all pods that are in other namespaces, with only the labels that budgets and scheduling rules read.
 
     The rule of one pod may select the labels of another, so the rules of all pods count.
     """
     keys = {key for pod in pods for key in _selected_keys(pod.get("spec"))} | {REVISION_LABELS["Deployment"]}
+    keys.update(_selected_keys([{"labelSelector": each.get("spec", {}).get("selector")} for each in budgets]))
     for pod in pods:
         metadata = pod["metadata"]
         if metadata.get("namespace") != namespace:

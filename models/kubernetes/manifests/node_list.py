@@ -12,7 +12,6 @@ from pathlib import Path
 from attrs import evolve
 
 from clusterproof.models.kubernetes.api import NodeSpec, Taint, Topology
-from clusterproof.models.kubernetes.api.inventory import Inventory
 from clusterproof.models.kubernetes.api.status import HEALTH_TAINTS
 from clusterproof.models.kubernetes.api.topology import CONTROL_PLANE_LABELS, HOSTNAME
 from clusterproof.models.kubernetes.api.versions import DEFAULT_VERSION, Accepted, accepted_version, nearest_version
@@ -54,10 +53,7 @@ def read_nodes(
         raise ManifestError(file, 1, "document", "lists no node; write the output of kubectl get nodes -o yaml")
     pods = [each for each in found if with_pods and each.kind == "Pod"]
     topology = topology_of([each for each in found if each.kind == "Node"] or found, version, pods, accepted=accepted)
-    listed = Inventory(
-        objects=frozenset((each.kind, each.namespace, each.name) for each in found if each.kind != "Node")
-    )
-    return evolve(topology, status=evolve(topology.status, inventory=listed))
+    return evolve(topology, other_objects=tuple(each for each in found if each.kind != "Node"))
 
 
 def topology_of(
@@ -123,9 +119,7 @@ def _read_taints(spec: Fields) -> tuple[Taint, ...]:
             value=fields.text("value", ""),
             effect=fields.choice("effect", ("NoSchedule", "PreferNoSchedule", "NoExecute"), "NoSchedule"),
         )
-        if taint.key in HEALTH_TAINTS:
-            fields.note("key", f"{taint.key} is ignored only by checks without events, which assume healthy nodes")
-        elif taint.key != UNSCHEDULABLE_TAINT.key:
+        if taint.key not in (*HEALTH_TAINTS, UNSCHEDULABLE_TAINT.key):
             taints.append(taint)
     return tuple(dict.fromkeys(taints))
 

@@ -67,6 +67,8 @@ class StatusReader:
     volume_limits: dict[tuple[str, str], float] = Factory(dict)
     attachments: dict[str, list[tuple[str, str]]] = Factory(dict)
     lost_claims: set[tuple[str, str]] = Factory(set)
+    quota_usage: dict[tuple[str, str], dict[str, int]] = Factory(dict)
+    unready_node_pools: set[str] = Factory(set)
     renewals: dict[str, int] = Factory(dict)
     runtime_classes: dict[str, PodSpec] = Factory(dict)
     memory: dict[tuple[str, str], dict[str, int]] = Factory(dict)
@@ -101,6 +103,8 @@ class StatusReader:
             volume_limits=self.volume_limits,
             attachments=self.attachments,
             lost_claims=frozenset(self.lost_claims),
+            quota_usage=self.quota_usage,
+            unready_node_pools=frozenset(self.unready_node_pools),
             renewals=self.renewals,
             runtime_classes=self.runtime_classes,
             memory=self.memory,
@@ -129,6 +133,8 @@ class StatusReader:
             ("storage.k8s.io", "CSINode"): self._csi_node,
             ("storage.k8s.io", "VolumeAttachment"): self._attachment,
             ("", "PersistentVolumeClaim"): self._claim,
+            ("", "ResourceQuota"): self._quota,
+            ("karpenter.sh", "NodePool"): self._node_pool,
             ("coordination.k8s.io", "Lease"): self._lease,
             ("node.k8s.io", "RuntimeClass"): self._runtime_class,
             ("metrics.k8s.io", "PodMetrics"): self._metrics,
@@ -234,6 +240,14 @@ class StatusReader:
     def _claim(self, top: Fields, identity: Identity) -> None:
         if text_at(top.node, "status", "phase") == "Lost":
             self.lost_claims.add(identity[1:])
+
+    def _quota(self, top: Fields, identity: Identity) -> None:
+        self.quota_usage[identity[1:]] = read_resource_amounts(top.fields_or_empty("status"), "used")
+
+    def _node_pool(self, top: Fields, identity: Identity) -> None:
+        ready = self.fields.conditions(top.fields_or_empty("status")).get("Ready")
+        if ready is not None and not ready.holds:
+            self.unready_node_pools.add(identity[2])
 
     def _lease(self, top: Fields, identity: Identity) -> None:
         _, namespace, name = identity

@@ -7,8 +7,10 @@ import os
 from pathlib import Path
 
 import pytest
+from support.harness.commands import run_on
 from support.kubernetes.builder import (
     as_text,
+    budget,
     cron_job,
     default_class,
     ingress,
@@ -36,9 +38,13 @@ case "$*" in
   *"context broken"*budgets*) echo "Unable to connect to the server: EOF" >&2; exit 1 ;;
   *"context guest"*statefulsets*) echo "Error from server (Forbidden)" >&2; exit 1 ;;
   *"context guest"*"pods -A"*) echo "Error from server (Forbidden)" >&2; exit 1 ;;
+  *"context guest"*budgets*-A*|*"context guest"*nodepools*) echo "Error from server (Forbidden)" >&2; exit 1 ;;
+  *"context strange"*) echo "Please log in" ;;
+  *"--raw /apis"*) echo '{"groups": [{"name": "karpenter.sh", "preferredVersion": {"version": "v1"}}]}' ;;
+  *budgets*-A*) cat budgets ;;
+  *nodepools*) cat nodepools ;;
   *"get pods -A"*) cat pods ;;
   *"get deployments"*) cat deployments ;;
-  *"context strange"*) echo "Please log in" ;;
   *"get nodes"*) echo '{"items": [{"apiVersion": "v1", "kind": "Node", "metadata": {"name": "n1"},
     "status": {"allocatable": {"cpu": "1"}}}]}' ;;
   *"get secrets"*) cat secrets ;;
@@ -52,8 +58,8 @@ esac
 def kubectl(here: Path, monkeypatch: pytest.MonkeyPatch) -> None:
     """Put the replacement first on the PATH."""
     (here / "kubectl").write_text(SCRIPT)
-    (here / "deployments").write_text("{}")
-    (here / "pods").write_text("{}")
+    for name in ("deployments", "pods", "budgets", "nodepools"):
+        (here / name).write_text("{}")
     secret = tls("web", "example.com", 0)[1]
     (here / "secrets").write_text(f"shop web {secret['data']['tls.crt']}")
     (here / "kubectl").chmod(0o755)
@@ -174,7 +180,7 @@ def test_no_pod_is_both_live_and_in_the_file_of_nodes(here: Path) -> None:
 
     inputs = read_files(Request(manifests=("--live",), nodes="nodes", texts=texts), with_operators=False)
 
-    assert [each.name for each in inputs.topology.status.pods] == ["db-a"]
+    assert [each.name for each in inputs.applied[0].status.pods] == ["api-a", "api-c", "db-a"]
 
 
 @pytest.mark.slow
@@ -263,3 +269,33 @@ def test_a_change_of_a_withheld_text_is_noticed(command, here: Path, value: str,
     ran = command("drill", "-f=new.yaml", "--from=live", "--event=change", "--cores=1")
 
     assert (ran.code, "differs from the cluster" in ran.out) == (0, is_same), ran.out
+
+
+@pytest.mark.slow
+def test_budgets_of_other_namespaces_hold_a_drain(here: Path) -> None:
+    """A user who may not list them only gets a note."""
+    deploy(here, workload(replicas=0))
+    run_elsewhere(here, pod("db-a", "n1"))
+    closed = with_metadata(budget("db", minAvailable=1), uid="1", namespace="other")
+    (here / "budgets").write_text(json.dumps({"items": [closed]}))
+
+    admin, guest = (run_on(f"check --live --context={each} -n default --event=upgrade") for each in ("test", "guest"))
+
+    assert (admin.code, [each["code"] for each in admin.data["broken_now"]]) == (1, ["budget-blocks-now"])
+    assert "budgets" not in admin.data.get("blind_spots", ())
+    assert (guest.code, "budgets" in guest.data["blind_spots"]) == (0, True)
+
+
+def test_node_pools_are_listed_if_possible(here: Path) -> None:
+    """They keep their limits and conditions, and a refusal is no gap."""
+    status = {"conditions": [{"type": "Ready", "status": "False"}]}
+    pool = with_metadata(
+        thing("NodePool", "main", "karpenter.sh/v1", spec={"limits": {"cpu": "8"}}, status=status), uid="1"
+    )
+    (here / "nodepools").write_text(json.dumps({"items": [pool]}))
+
+    admin, guest = (read_cluster(f"--live --context {each}", "", with_nodes=True) for each in ("test", "guest"))
+
+    assert read(admin).status.unready_node_pools == {"main"}
+    assert '"limits": {"cpu": "8"}' in admin
+    assert "NodePool" not in guest

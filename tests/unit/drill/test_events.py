@@ -18,7 +18,7 @@ from clusterproof.checker.drill.simulate.parallel import Runner
 from clusterproof.checker.drill.simulate.strikes import strikes_of
 from clusterproof.checker.inputs.clusters.events.catalogue import BY_NAME, EVENTS
 from clusterproof.checker.inputs.clusters.events.script import EventStep
-from clusterproof.checker.inputs.clusters.node_pools import PROVIDERS, pools_of
+from clusterproof.checker.inputs.clusters.node_pools import PROVIDERS, PoolSettings, pools_of
 from clusterproof.checker.inputs.targets.request import DrillChoice, Request
 from clusterproof.models.kubernetes.api import NodeSpec
 from clusterproof.models.kubernetes.components import faults
@@ -78,9 +78,9 @@ def test_labels_say_who_replaces_a_worker() -> None:
         NodeSpec(name="c"),
     ]
 
-    forced = pools_of(Request(settings={"force_drain": "true"}), nodes, (), is_asked=False)
+    forced = pools_of(PoolSettings.of(Request(settings={"force_drain": "true"})), nodes, (), is_asked=False)
 
-    assert pools_of(Request(), nodes, (), is_asked=False) == {
+    assert pools_of(PoolSettings(), nodes, (), is_asked=False) == {
         "a": ("spot", PROVIDERS["karpenter"]),
         "b": ("system", PROVIDERS["eks"]),
     }

@@ -9,8 +9,7 @@ import yaml
 
 from clusterproof.checker.inputs.clusters.facts.applications import applications
 from clusterproof.checker.inputs.clusters.facts.leaders import with_leaders
-from clusterproof.checker.inputs.clusters.node_pools import pools_of
-from clusterproof.checker.inputs.targets.request import Request
+from clusterproof.checker.inputs.clusters.node_pools import PoolSettings, pools_of
 from clusterproof.models.kubernetes.manifests.errors import ManifestError
 from clusterproof.models.kubernetes.manifests.live_objects import reduced
 from clusterproof.models.kubernetes.manifests.load import load_objects
@@ -230,6 +229,6 @@ def test_conditions_and_times_as_people_write_them(tmp_path, line, expected) -> 
 def test_the_budgets_of_karpenter(budgets, at_a_time) -> None:
     """The strictest budget for the size of the pool counts, and one with a schedule is no limit outside it."""
     written = load(custom("karpenter.sh/v1", "NodePool", {"disruption": {"budgets": budgets}})).written
-    pools = pools_of(Request(), managed_topology(30).nodes, written, is_asked=True)
+    pools = pools_of(PoolSettings(), managed_topology(30).nodes, written, is_asked=True)
 
     assert {how.at_a_time(30) for _, how in pools.values()} == {at_a_time} - {None}

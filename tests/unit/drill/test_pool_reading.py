@@ -8,7 +8,9 @@ from support.kubernetes import dumps
 from support.kubernetes.builder import Object, as_text, node, thing, workload
 
 from clusterproof.checker.inputs.clusters.inputs import read_inputs
-from clusterproof.checker.inputs.clusters.present.reading import read_present
+from clusterproof.checker.inputs.clusters.node_pools import PoolSettings
+from clusterproof.checker.inputs.clusters.running_cluster import running_cluster
+from clusterproof.checker.inputs.targets.release import NEWEST
 from clusterproof.checker.inputs.targets.request import Request
 
 KARPENTER = {"karpenter.sh/nodepool": "main"}
@@ -80,7 +82,7 @@ def test_the_copies_of_each_node(name: str, tmp_path: Path) -> None:
     app.write_text(as_text(workload(), *objects))
     described.write_text(as_text(*workers))
     inputs = read_inputs(Request(target="", manifests=(str(app),), nodes=str(described)))
-    pools = read_present(inputs.applied[0], inputs.topology, ()).pools
+    pools = running_cluster(inputs, PoolSettings(), NEWEST).present.pools
 
     assert {
         e.name: pool.more_like(e) for pool in pools for e in inputs.topology.nodes if e.name in pool.nodes

@@ -46,7 +46,7 @@ def test_a_control_plane_node_is_known_by_its_label(label: str):
 
 
 def test_taints_stay_and_conditions_pass():
-    """Taints of users and cordons are kept, and temporary taints of controllers are left out and listed."""
+    """Taints of users and cordons are kept, and temporary taints of controllers are part of the status."""
     taints = [
         {"key": "dedicated", "value": "db", "effect": "NoSchedule"},
         {"key": "node.kubernetes.io/unschedulable", "effect": "NoSchedule", "timeAdded": "2025-01-01T00:00:00Z"},
@@ -56,8 +56,7 @@ def test_taints_stay_and_conditions_pass():
 
     assert found.nodes[0].taints == (Taint(key="dedicated", value="db"),)
     assert [each.unschedulable for each in found.nodes] == [True, False]
-    (note,) = found.not_modelled
-    assert "node.kubernetes.io/not-ready" in note
+    assert [each.key for each in found.status.nodes["a"].taints] == ["node.kubernetes.io/not-ready"]
 
 
 @pytest.mark.parametrize(

@@ -201,7 +201,7 @@ def test_a_risk_warns(code: str, flawed: Objects, mended: Objects) -> None:
 
 
 UNCERTAIN: dict[str, Objects] = {
-    "an operator may make the pods": [WEB, TYPO, OPERATED],
+    "an operator may make the pods": [WEB, service(selector={"app": "farm"}), OPERATED],
     "the pods may label themselves": [WEB, service(selector={"app": "web", "x": "y"}), *allowed("patch", "pods")],
     "a sidecar may have the port": [workload(labels={"sidecar.istio.io/inject": "true"}), named("proxy")],
     "an exporter may be injected": [WEB, named("metrics")],

@@ -4,10 +4,12 @@ from __future__ import annotations
 
 from clusterproof.checker.inputs.clusters.facts.injections import injection_marks, requested_injections
 from clusterproof.checker.inputs.clusters.inputs import Inputs
+from clusterproof.checker.inputs.clusters.present.pools import KARPENTER
 from clusterproof.checker.inputs.clusters.present.record import Present
 from clusterproof.models.kubernetes import api
 from clusterproof.models.kubernetes.api.refs import Ref
 from clusterproof.models.kubernetes.components.initialization import long_running
+from clusterproof.models.kubernetes.manifests.lists import text_at
 from clusterproof.models.kubernetes.setup.workloads import full_name, identity_of, template_of, workloads_of
 from clusterproof.wording import series, some_of
 
@@ -19,15 +21,18 @@ OBSTACLES = (BUDGET, "ResourceQuota", "LimitRange", "MutatingWebhookConfiguratio
 def blind_spots(inputs: Inputs, present: Present, *, drains: bool, counts_room: bool) -> dict[str, str]:
     """The sentences that stand beside the answer, by their codes. drains: whether an event drains a node."""
     manifests = inputs.applied[0]
-    ignored = sorted({kind for kind, _, _ in inputs.topology.status.inventory.objects}.intersection(OBSTACLES))
+    ignored = sorted(
+        {text_at(each.node, "kind") or "" for each in inputs.topology.other_objects}.intersection(OBSTACLES)
+    )
     found = {"budgets": _about_budgets(manifests, present) if drains and BUDGET not in ignored else ""}
     if ignored:
         found["file-of-nodes"] = (
-            f"--nodes reads only Nodes and Pods, so the {series(f'{kind}s' for kind in ignored)} of that file are "
-            "ignored. To include them, give the file with -f, before your manifests."
+            f"With this `model`, --nodes reads only Nodes and Pods, so the {series(f'{kind}s' for kind in ignored)} "
+            "of that file are ignored. To include them, leave that setting out."
         )
     if counts_room:
         found["namespaces"] = _about_namespaces(present)
+        found["node-pools"] = _about_node_pools(present)
         found["injection"] = _about_injections(manifests, present)
         found["vertical-autoscaler"] = _about_vertical_autoscalers(manifests)
     return {code: text for code, text in found.items() if text}
@@ -41,6 +46,15 @@ def _about_budgets(manifests: api.Manifests, present: Present) -> str:
         return (
             f"The input has no {BUDGET}s, so no budget blocks a drain in this check. "
             "To include those of your cluster, add the output of kubectl get pdb -A -o yaml with -f."
+        )
+    return ""
+
+
+def _about_node_pools(present: Present) -> str:
+    unread = [each.name for each in present.pools if each.by == KARPENTER and each.template is None]
+    if unread and present.status.inventory.is_recorded:
+        return (
+            f"The NodePools were not read ({some_of(unread)}), so they are assumed to be ready and to have no limits."
         )
     return ""
 

@@ -2,11 +2,13 @@
 
 from __future__ import annotations
 
-from collections.abc import Collection, Iterator, Mapping, Sequence
+from collections.abc import Collection, Iterable, Iterator, Mapping, Sequence
 
 import attrs
 
+from clusterproof.checker.inputs.clusters.present.admission import admission
 from clusterproof.checker.inputs.clusters.present.budgets import LiveBudget
+from clusterproof.checker.inputs.clusters.present.factors import obstacles_among
 from clusterproof.checker.inputs.clusters.present.health import is_overdue
 from clusterproof.checker.inputs.clusters.present.snapshot import LivePod, Snapshot
 from clusterproof.checker.inputs.clusters.selecting import selects
@@ -18,7 +20,8 @@ from clusterproof.groups import grouped
 from clusterproof.models.kubernetes import api
 from clusterproof.models.kubernetes.api.refs import Ref
 from clusterproof.models.kubernetes.decisions.eviction import BudgetView, Handling, evict
-from clusterproof.models.kubernetes.setup.workloads import workloads_of
+from clusterproof.models.kubernetes.decisions.webhooks import EVICT
+from clusterproof.models.kubernetes.setup.workloads import full_name, workloads_of
 from clusterproof.wording import some_of
 
 BUDGET_CODES = ("budget-blocks-now", "eviction-refused")
@@ -31,8 +34,8 @@ class BudgetsNow:
     holding: Sequence[Contradiction] = ()
     relaxable: frozenset[str] = frozenset()
     """The budgets that allow no eviction until an operator relaxes them. No run may refute anything by them."""
-    waiting: Mapping[str, Sequence[str]] = attrs.Factory(dict)
-    """The budgets that make the drain of some node wait for new pods, each with their workloads."""
+    waiting: Mapping[str, Mapping[str, Sequence[str]]] = attrs.Factory(dict)
+    """The budgets that make the drain of some node wait for new pods, each with their workloads by node."""
 
 
 def budgets_now(cluster: Snapshot, rows: Collection[str]) -> BudgetsNow:
@@ -44,7 +47,7 @@ def budgets_now(cluster: Snapshot, rows: Collection[str]) -> BudgetsNow:
     selected = {budget: [each for each in budget.pods() if each in evicted] for budget in budgets}
     views = {budget: budget.view() for budget in budgets}
     of_pod = grouped((pod, views[budget]) for budget, pods in selected.items() for pod in pods)
-    holding, relaxable, waiting = list[Contradiction](), set[str](), dict[str, list[str]]()
+    holding, relaxable, waiting = list[Contradiction](), set[str](), dict[str, dict[str, list[str]]]()
     for budget, pods in selected.items():
         if held := [each for each in pods if _is_refused(each, of_pod[each])]:
             overlaps = any(len(of_pod[each]) > 1 for each in held)
@@ -55,7 +58,7 @@ def budgets_now(cluster: Snapshot, rows: Collection[str]) -> BudgetsNow:
         elif awaited := _awaited(pods, views[budget].disruptions_allowed):
             waiting[str(budget.ref)] = awaited
         elif not budget.pods():
-            holding += _over_unlisted_pods(budgets[budget], cluster)
+            holding += _over_unlisted_pods(budgets[budget], cluster, rows)
     return BudgetsNow(holding=holding, relaxable=frozenset(relaxable), waiting=waiting)
 
 
@@ -106,21 +109,25 @@ def _holding(
         text=f"{text}.",
         workloads=tuple(dict.fromkeys(str(each.workload) for each in held)),
         only_drains=True,
+        nodes=frozenset(each.status.node for each in held),
         verdict=Verdict.REFUTED if is_certain else Verdict.UNDETERMINED,
     )
 
 
-def _awaited(pods: Sequence[LivePod], allowed: int) -> list[str]:
+def _awaited(pods: Sequence[LivePod], allowed: int) -> dict[str, list[str]]:
     """The workloads on the nodes that have more pods of a budget than may leave at once."""
     on_node = grouped((each.status.node, str(each.workload)) for each in pods if each.is_healthy)
-    return [*dict.fromkeys(name for names in on_node.values() if len(names) > allowed for name in names)]
+    return {node: names for node, names in on_node.items() if len(names) > allowed}
 
 
-def _over_unlisted_pods(budget: api.PodDisruptionBudget, cluster: Snapshot) -> Iterator[Contradiction]:
-    """Only the status shows such a budget's pods, unless their workload was read."""
+def _over_unlisted_pods(
+    budget: api.PodDisruptionBudget, cluster: Snapshot, rows: Collection[str]
+) -> Iterator[Contradiction]:
+    """Only the status shows such a budget's pods, unless their workload is searched."""
     ref = Ref.to(budget)
     status = cluster.status.budgets.get((ref.namespace, ref.name))
-    if status and status.blocks and not any(selects(budget, each) for each in workloads_of(cluster.manifests)):
+    searched = (each for each in workloads_of(cluster.manifests) if full_name(each) in rows)
+    if status and status.blocks and not any(selects(budget, each) for each in searched):
         yield open_drain(BUDGET_CODES, str(ref), f"{ref} allows no eviction, and the dump does not list its pods.")
 
 
@@ -133,9 +140,30 @@ def pods_that_stay(cluster: Snapshot, rows: Collection[str]) -> Iterator[Contrad
         if stuck := [e.name for e in pods if (is_dead and not e.has_ended) or is_overdue(e, present.taken)]:
             why = "no kubelet stops" if is_dead else "nothing has removed the terminating pod"
             text = f"A drain of Node/{node} may never finish, because {why} {stuck[0]}."
-            yield open_drain(("node-problem" if is_dead else "pods-not-ready", "unhealthy-pods"), f"Node/{node}", text)
+            yield open_drain(
+                ("node-problem" if is_dead else "pods-not-ready", "unhealthy-pods"), f"Node/{node}", text, [node]
+            )
 
 
-def open_drain(codes: tuple[str, ...], about: str, text: str) -> Contradiction:
+def refused_evictions(cluster: Snapshot, rows: Collection[str]) -> Iterator[Contradiction]:
+    """A webhook that is down also holds up the pods that no search evicts."""
+    others = grouped((e.status.namespace, e.status.node) for e in _evicted(cluster) if str(e.workload) not in rows)
+    for namespace, nodes in others.items():
+        for each in obstacles_among(admission(cluster, EVICT, namespace, {})):
+            yield open_drain(("eviction-refused",), str(each.about), f"In the namespace {namespace}, {each}.", nodes)
+
+
+def waiting_budget(budget: str, nodes: Iterable[str]) -> Contradiction:
+    """The contradiction for a budget that waits for a new pod which no search has."""
+    text = (
+        f"{budget} makes the drain of a node with several of its pods wait for a new pod. "
+        "That pod may not run on any other node."
+    )
+    return open_drain(BUDGET_CODES, budget, text, nodes)
+
+
+def open_drain(codes: tuple[str, ...], about: str, text: str, nodes: Iterable[str] = ()) -> Contradiction:
     """The contradiction for something that may hold up a drain, and that no cell stands for."""
-    return Contradiction(codes=codes, about=about, text=text, only_drains=True, verdict=Verdict.UNDETERMINED)
+    return Contradiction(
+        codes=codes, about=about, text=text, only_drains=True, nodes=frozenset(nodes), verdict=Verdict.UNDETERMINED
+    )

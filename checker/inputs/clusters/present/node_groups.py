@@ -7,7 +7,7 @@ from collections.abc import Iterator, Mapping, Sequence
 from typing import NamedTuple
 
 from clusterproof.models.kubernetes import api
-from clusterproof.models.kubernetes.api.status import ClusterStatus
+from clusterproof.models.kubernetes.api.status import ClusterStatus, Identity
 from clusterproof.models.kubernetes.setup.workloads import identity_of
 
 STATUS = "cluster-autoscaler-status"
@@ -33,8 +33,10 @@ class ClusterAutoscaler(NamedTuple):
 
     groups: Sequence[NodeGroup] | None
     """None if the input does not list them."""
-    max_nodes_total: int = 0
-    """0 for no maximum."""
+    totals: Mapping[str, int]
+    """The most nodes, CPU and memory of the whole cluster, as far as they are limited."""
+    workloads: frozenset[Identity]
+    """Those that run it."""
 
 
 def cluster_autoscaler(manifests: api.Manifests, status: ClusterStatus) -> ClusterAutoscaler | None:
@@ -55,7 +57,16 @@ def cluster_autoscaler(manifests: api.Manifests, status: ClusterStatus) -> Clust
     flags = " ".join(container.command_line for each in own for container in each.template.spec.containers)
     report = "".join(each.data.get("status", "") for each in manifests.config_maps if each.metadata.name == STATUS)
     groups = [*_reported_groups(report)] if "autoscaler" in report.lower() else [*_named_groups(flags)] or None
-    return ClusterAutoscaler(groups, _number_after("--max-nodes-total", flags))
+    return ClusterAutoscaler(groups, _totals(flags), frozenset(names))
+
+
+def _totals(flags: str) -> dict[str, int]:
+    totals = {
+        "nodes": _number_after("--max-nodes-total", flags),
+        "cpu": _number_after(r"--cores-total[= ]\d+", flags) * 1000,
+        "memory": _number_after(r"--memory-total[= ]\d+", flags) * 2**30,
+    }
+    return {resource: amount for resource, amount in totals.items() if amount}
 
 
 def members_of(group: NodeGroup, pools: Mapping[str, Sequence[str]]) -> Sequence[str]:

@@ -9,6 +9,9 @@ from clusterproof.models.kubernetes.api.selectors import matches
 from clusterproof.models.kubernetes.api.status import PodStatus
 from clusterproof.models.kubernetes.setup.workloads import Workload, full_name, identity_of, selector_of, workloads_of
 
+NOT_REPLACED_ELSEWHERE = ("DaemonSet", "Job", "Node", "Pod")
+"""The owners whose pods need no stand-in: a drain leaves them, or they end, or nothing replaces them."""
+
 
 def pods_by_workload(workloads: Sequence[Workload], manifests: api.Manifests) -> dict[str, list[PodStatus]]:
     """The pods of each workload: by their owners or, for those of Argo Rollouts and operators, by their labels."""
@@ -39,3 +42,9 @@ def own_and_other_pods(
     own = pods_by_workload([*workloads_of(manifests)], attrs.evolve(manifests, status=status))
     known = {(each.namespace, each.name) for some in own.values() for each in some}
     return own, [each for each in pods if (each.namespace, each.name) not in known]
+
+
+def pods_without_workload(manifests: api.Manifests) -> list[PodStatus]:
+    """The pods that would move with the loss of their node, but for which the manifests have no workload."""
+    _, others = own_and_other_pods(manifests, manifests.status.pods)
+    return [e for e in others if e.is_active and e.runs_permanently and e.workload[0] not in NOT_REPLACED_ELSEWHERE]

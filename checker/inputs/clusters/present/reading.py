@@ -8,7 +8,6 @@ import attrs
 
 from clusterproof.checker.inputs.clusters.present.health import Observer
 from clusterproof.checker.inputs.clusters.present.owners import listed_pods, pods_by_workload
-from clusterproof.checker.inputs.clusters.present.pools import growing_pools
 from clusterproof.checker.inputs.clusters.present.record import Present
 from clusterproof.models.kubernetes import api
 from clusterproof.models.kubernetes.api.status import NOT_READY, ClusterStatus
@@ -27,7 +26,7 @@ def read_present(
 
     now: the time of the state, if the caller knows it better than the dump does. is_exact: as in `Present`.
     """
-    status = _joined_status(manifests, topology)
+    status = joined_status(manifests, topology)
     date = int(time.time()) if now is None else now
     read_at = status.inventory.time or status.latest_time
     taken = date if now is not None or read_at is None else min(read_at, date)
@@ -46,11 +45,10 @@ def read_present(
         is_exact=is_exact,
         has_placement=any(not names.isdisjoint(each.nodes) for each in real.values()),
         dead_nodes=dead & names,
-        pools=tuple(growing_pools(manifests, status, topology.nodes)),
     )
 
 
-def _joined_status(manifests: api.Manifests, topology: api.Topology) -> ClusterStatus:
+def joined_status(manifests: api.Manifests, topology: api.Topology) -> ClusterStatus:
     """The status in the manifests and in the file of the nodes. Nodes alone do not date the manifests."""
     status, of_nodes = manifests.status, topology.status
     times = [each.latest_time for each in (status, of_nodes) if each.latest_time is not None]

@@ -11,9 +11,9 @@ from attrs import Factory
 from clusterproof.checker.inputs.clusters.present.pools import GrowingPool
 from clusterproof.checker.inputs.clusters.present.successors import Successor
 from clusterproof.data_classes import frozen
-from clusterproof.models.kubernetes.api import PodDisruptionBudget, PodSpec
+from clusterproof.models.kubernetes.api import PodDisruptionBudget, PodSpec, Taint
 from clusterproof.models.kubernetes.api.pods import MemoryUse
-from clusterproof.models.kubernetes.api.status import ClusterStatus, PodStatus
+from clusterproof.models.kubernetes.api.status import PRESSURE_TAINTS, ClusterStatus, PodStatus
 from clusterproof.models.kubernetes.state.names import NodeId
 
 
@@ -115,6 +115,11 @@ class Present:
         """Whether a dump has no object of a kind, so that the cluster may have some. `--live` records what it lists."""
         inventory = self.status.inventory
         return not (inventory.is_recorded or inventory.has_listed(kind))
+
+    def pressure_taints(self, node: str) -> list[Taint]:
+        """The taints that a node has for its conditions, apart from those of a node that is down."""
+        taints = self.status.nodes[node].taints if node in self.status.nodes else ()
+        return [each for each in taints if each.key in PRESSURE_TAINTS.values()]
 
     def is_asked_about(self, node: str | None) -> bool:
         """Whether the user's limit on the events includes a node."""

@@ -55,9 +55,9 @@ class StandIn:
         return Ref(kind, name, namespace)
 
     @property
-    def has_claims(self) -> bool:
+    def has_unknown_claims(self) -> bool:
         """Whether volumes may tie its pods to their zones or nodes, which it does not know."""
-        return bool(self.pods[0].spec.claims)
+        return bool(self.pods[0].spec.claims) and not self.workload.template.spec.claims
 
     @property
     def ends(self) -> bool:
@@ -65,11 +65,15 @@ class StandIn:
         return self.owner.kind == "Job"
 
     @property
-    def is_exact(self) -> bool:
-        """Whether it does just what the real controller would: it replaces each pod, and these need only a node."""
+    def is_replaced(self) -> bool:
+        """Whether its owner is expected to replace each pod, and to let the new one be scheduled."""
         is_held_back = any(not each.node and each.reason != "Unschedulable" for each in self.pods)
-        is_replaced = self.pods[0].runs_permanently and self.owner.kind != "Pod"
-        return is_replaced and not (self.has_claims or is_held_back)
+        return self.pods[0].runs_permanently and self.owner.kind != "Pod" and not is_held_back
+
+    @property
+    def is_exact(self) -> bool:
+        """Whether it does just what the real controller would, so that a simulation may move its pods."""
+        return self.is_replaced and not self.has_unknown_claims
 
 
 def with_stand_ins(manifests: api.Manifests, stand_ins: Sequence[StandIn]) -> api.Manifests:

@@ -7,7 +7,7 @@ from functools import cached_property, partial
 from typing import Any
 
 import numpy as np
-from attrs import field
+from attrs import evolve, field
 from numpy.typing import NDArray
 
 from clusterproof.checker.search.engines.learned.array_files import ArrayFile, in_parts, release_pages
@@ -55,16 +55,17 @@ class ExploredGraph:
         """
         graph, fairness = self.graph, fairness_of(self.search.compiled)
         good, given = self._good(finding), self._given(finding) if finding.kind in RESPONSES else None
+        stalling = self._stalling and evolve(self._stalling, on_discard=finding.note_discarded_loop)
         if self.search.orbits is not None and self.search.classes is not None:
             full = FullRows(self.search, self.search.classes, self.search.orbits, finding)
-            return quotient_liveness.find_violation(finding.kind, graph, full, fairness, good, given, self._stalling)
+            return quotient_liveness.find_violation(finding.kind, graph, full, fairness, good, given, stalling)
         if (kept_by := finding.instance.prop.kept_by) is not None:
             assert kept_by.through is not None  # `implements` has made it
             promised, strong = self._edges_where(kept_by.through), finding.instance.prop.strong
             return compiled_liveness.find_broken_promise(
-                graph, fairness, good, promised, strong=strong, stalling=self._stalling
+                graph, fairness, good, promised, strong=strong, stalling=stalling
             )
-        return compiled_liveness.find_violation(finding.kind, graph, fairness, good, given, self._stalling)
+        return compiled_liveness.find_violation(finding.kind, graph, fairness, good, given, stalling)
 
     @cached_property
     def _stalling(self) -> Stalling | None:

@@ -63,6 +63,7 @@ def _find_loop(
     graph = search.graph
     if graph is None:
         raise AssertionError("a liveness property needs the graph")
+    stalling = stalling and evolve(stalling, on_discard=finding.note_discarded_loop)
     if finding.kind == "promise":
         return broken_promise(search, graph, fairness, finding, judge, stalling)
     return liveness.find_violation(finding.kind, graph, fairness, finding.good, finding.given, stalling)

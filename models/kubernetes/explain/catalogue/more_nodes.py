@@ -10,7 +10,13 @@ import attrs
 
 from clusterproof.models.kubernetes.api import NodeSpec, Topology
 from clusterproof.models.kubernetes.api.status import HEALTH_TAINTS
-from clusterproof.models.kubernetes.api.topology import CONTROL_PLANE_LABELS, ETCD_ROLE, HOSTNAME, OtherPod
+from clusterproof.models.kubernetes.api.topology import (
+    CONTROL_PLANE_LABELS,
+    ETCD_ROLE,
+    HOSTNAME,
+    OTHER_SERVER_LABELS,
+    OtherPod,
+)
 from clusterproof.models.kubernetes.explain.catalogue.fix import Fix, MoreNodes
 from clusterproof.suggested_changes import SuggestedChange
 from clusterproof.wording import counted
@@ -71,7 +77,8 @@ def new_node_like(node: NodeSpec, taken_names: Collection[str]) -> NodeSpec:
         key: name if value == node.name and not _names_a_pool(key) else value for key, value in node.labels.items()
     }
     if node.role != "worker":  # the copy is a worker, and no member of etcd
-        labels = {key: value for key, value in labels.items() if key not in (*CONTROL_PLANE_LABELS, ETCD_ROLE)}
+        roles = (*CONTROL_PLANE_LABELS, *OTHER_SERVER_LABELS, ETCD_ROLE)
+        labels = {key: value for key, value in labels.items() if key not in roles}
     return NodeSpec(
         name=name,
         labels={**labels, HOSTNAME: name},

@@ -160,7 +160,7 @@ def _query(search: _Search[Key], unfolded: Unfolded[Key], costs: NDArray[np.int3
         cycles=nontrivial_components(unfolded.graph),
         wanted=unfolded.lifted(search.query.wanted),
         costs=costs,
-        stalling=stalling and Stalling(stalling.timing, unfolded.states.__getitem__),
+        stalling=stalling and evolve(stalling, row_of=unfolded.states.__getitem__),
     )
 
 

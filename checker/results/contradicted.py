@@ -32,7 +32,7 @@ def with_contradictions(result: CheckResult, found: Sequence[Contradiction]) -> 
             texts += (each.text for each in found if each.concerns(one.object_name, ""))
         return _without_proof(one, texts)
 
-    cells = (_cell_without_proof(each, reasons[each.key]) for each in result.cells)
+    cells = (cell_without_proof(each, reasons[each.key]) for each in result.cells)
     properties = (*map(limited, result.properties), *(_own_verdict(each) for each in found if each.verdict))
     return attrs.evolve(result, cells=tuple(cells), properties=properties)
 
@@ -48,7 +48,7 @@ def _without_proof(one: Judged, texts: Sequence[str]) -> Judged:
     return attrs.evolve(one, verdict=Verdict.UNDETERMINED, reason=reason)
 
 
-def _cell_without_proof(cell: EventCell, texts: Sequence[str]) -> EventCell:
+def cell_without_proof(cell: EventCell, texts: Sequence[str]) -> EventCell:
     """A cell that was only simulated, or of which nothing was asked, has no parts."""
     if not texts:
         return cell

@@ -5,8 +5,8 @@ from collections.abc import Iterator
 
 import attrs
 
-from clusterproof.checker.drill.drain.admission import admission
-from clusterproof.checker.drill.drain.factors import Condition, Factor, Obstacle, unread
+from clusterproof.checker.inputs.clusters.present.admission import admission
+from clusterproof.checker.inputs.clusters.present.factors import Condition, Factor, Obstacle, unread
 from clusterproof.checker.inputs.clusters.present.snapshot import LivePod, Snapshot
 from clusterproof.checker.inputs.clusters.present.successors import CONTROLLER_LABELS, Successor
 from clusterproof.models.kubernetes import api
@@ -89,9 +89,7 @@ def injected_labels(cluster: Snapshot, pod: LivePod, new: PlacedPod) -> set[str]
 def creation(cluster: Snapshot, pod: LivePod, made: NewPod, new: PlacedPod) -> Iterator[Factor]:
     """What keeps the controller from making the replacement now, or the API server from admitting it."""
     yield from _controller(cluster, pod)
-    if ("Namespace", EVERYWHERE, new.namespace) in cluster.inventory.terminating:
-        yield Factor(Obstacle.TERMINATING, Ref("Namespace", new.namespace))
-    yield from _references(cluster, new)
+    yield from references(cluster, pod.workload, new)
     yield from _refusals(cluster, pod, made)
     yield from _quotas(cluster, new)
     yield from admission(cluster, CREATE, new.namespace, new.labels)
@@ -117,8 +115,10 @@ def _controller(cluster: Snapshot, pod: LivePod) -> Iterator[Factor]:
                 yield Factor(Obstacle.OUT_OF_ORDER, Ref("Pod", other.name, ref.namespace))
 
 
-def _references(cluster: Snapshot, new: PlacedPod) -> Iterator[Factor]:
-    """The objects and keys that a pod names."""
+def references(cluster: Snapshot, workload: Ref, new: PlacedPod) -> Iterator[Factor]:
+    """What is wrong with the objects and keys that a new pod of a workload names, or is unknown about them."""
+    if ("Namespace", EVERYWHERE, new.namespace) in cluster.inventory.terminating:
+        yield Factor(Obstacle.TERMINATING, Ref("Namespace", new.namespace))
     for ref, exists in cluster.named_by(new.spec, new.namespace):
         if not exists:
             yield Factor(Condition.EXISTS if exists is None else Obstacle.MISSING, ref)
@@ -126,6 +126,20 @@ def _references(cluster: Snapshot, new: PlacedPod) -> Iterator[Factor]:
         ref = Ref(key.kind, key.name, new.namespace)
         if ref in cluster.keys and key.key not in cluster.keys[ref]:
             yield Factor(Obstacle.MISSING_KEY, ref, key.key)
+    for ref in (Ref("PersistentVolumeClaim", name, new.namespace) for name in new.spec.claims):
+        if obstacle := obstacle_of_claim(cluster, ref):
+            is_made_anew = workload.kind == "StatefulSet" and obstacle is not Obstacle.LOST
+            yield Factor(Condition.VOLUME, ref, "has to be made anew") if is_made_anew else Factor(obstacle, ref)
+
+
+def obstacle_of_claim(cluster: Snapshot, claim: Ref) -> Obstacle | None:
+    """Why no new pod can use a claim; None if it may."""
+    identity = claim.kind, claim.namespace, claim.name
+    if cluster.inventory.exists(*identity) is False:
+        return Obstacle.MISSING
+    if identity in cluster.inventory.terminating:
+        return Obstacle.TERMINATING
+    return Obstacle.LOST if identity[1:] in cluster.status.lost_claims else None
 
 
 def _refusals(cluster: Snapshot, pod: LivePod, made: NewPod) -> Iterator[Factor]:

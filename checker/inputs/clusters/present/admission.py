@@ -2,7 +2,7 @@
 
 from collections.abc import Iterator
 
-from clusterproof.checker.drill.drain.factors import Condition, Factor, Obstacle
+from clusterproof.checker.inputs.clusters.present.factors import Condition, Factor, Obstacle
 from clusterproof.checker.inputs.clusters.present.snapshot import Snapshot
 from clusterproof.models.kubernetes.api import Labels
 from clusterproof.models.kubernetes.api.admission import Webhook
@@ -28,13 +28,11 @@ def admission(cluster: Snapshot, request: AdmissionRequest, namespace: str, labe
             is_called = may_call_hook(webhook, sent)
             if is_called is False:
                 continue
-            why_down = _why_down(cluster, webhook)
-            if why_down and webhook.failure_policy == "Ignore":
+            why = why_down(cluster, webhook)
+            if why and webhook.failure_policy == "Ignore":
                 continue
-            if why_down and is_called:
-                yield Factor(
-                    Obstacle.WEBHOOK_DOWN, Ref.to(configuration), f"{REQUEST_WORDS[request]}, because {why_down}"
-                )
+            if why and is_called:
+                yield Factor(Obstacle.WEBHOOK_DOWN, Ref.to(configuration), f"{REQUEST_WORDS[request]}, because {why}")
             else:
                 yield Factor(Condition.WEBHOOK, Ref.to(configuration), REQUEST_WORDS[request])
     for (kind, name), policy in cluster.status.policies.items():
@@ -44,7 +42,7 @@ def admission(cluster: Snapshot, request: AdmissionRequest, namespace: str, labe
             yield Factor(Condition.POLICY, Ref(kind, name), REQUEST_WORDS[request])
 
 
-def _why_down(cluster: Snapshot, webhook: Webhook) -> str:
+def why_down(cluster: Snapshot, webhook: Webhook) -> str:
     """Why a call of a webhook certainly fails now; empty if it may answer."""
     if webhook.service is None:
         return ""

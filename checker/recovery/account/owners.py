@@ -1,0 +1,106 @@
+"""The entries for the owners of pods."""
+
+from collections.abc import Iterator, Sequence
+from functools import cached_property
+
+import attrs
+
+from clusterproof.checker.inputs.clusters.facts.other_owners import other_owners
+from clusterproof.checker.inputs.clusters.inputs import Inputs
+from clusterproof.checker.inputs.clusters.present.owners import listed_pods, own_and_other_pods
+from clusterproof.checker.recovery.cells import cells_of
+from clusterproof.checker.recovery.plan import EventPlan
+from clusterproof.checker.recovery.questions import UNASKED_KINDS, asked_events, effects_of, why_no_rollout
+from clusterproof.checker.recovery.spared_nodes import has_one_node, names_the_only_loss
+from clusterproof.checker.results.account import AnsweredBy, Entry, Exemption
+from clusterproof.checker.results.cell import CellKey
+from clusterproof.data_classes import frozen
+from clusterproof.groups import grouped
+from clusterproof.models.kubernetes.api.manifests import WORKLOAD_KINDS
+from clusterproof.models.kubernetes.api.refs import Ref
+from clusterproof.models.kubernetes.api.status import PodStatus
+from clusterproof.models.kubernetes.setup.workloads import Workload, full_name, workloads_of
+
+
+def owner_entries(plan: EventPlan, inputs: Inputs) -> Iterator[Entry]:
+    """Each owner with each asked event. plan: before any selection. inputs: as they were read."""
+    manifests, owners = inputs.applied[0], _Owners(plan)
+    read = {str(Ref.to(each)) for each in manifests.of_kinds(*WORKLOAD_KINDS)}
+    _, others = own_and_other_pods(manifests, listed_pods(manifests, inputs.topology))
+    running = grouped((_owner_of(each), each) for each in others if each.is_active and not each.is_mirror)
+    for event in asked_events(plan.request):
+        yield from (owners.of_workload(Entry(name, event.name)) for name in sorted(read))
+        yield from (owners.of_pods(Entry(name, event.name), own) for name, own in running.items() if name not in read)
+        for other, has_pods in other_owners(manifests):
+            if str(Ref.to(other)) not in running:
+                exemption = Exemption.UNKNOWN_OWNER if has_pods else Exemption.UNKNOWN_KIND
+                answer = exemption if Ref.to(other) in manifests.selection else AnsweredBy.SELECTION
+                yield Entry(str(Ref.to(other)), event.name, answer)
+
+
+def _owner_of(pod: PodStatus) -> str:
+    kind, namespace, name = pod.workload
+    return str(Ref(kind, name, namespace))
+
+
+@frozen(eq=False)
+class _Owners:
+    """Finds the answer of one entry at a time."""
+
+    plan: EventPlan
+
+    def of_workload(self, entry: Entry) -> Entry:
+        """The entry of a workload that was read."""
+        kind, effects = Ref.named(entry.about).kind, effects_of(entry.event)
+        if not self.plan.whole.has_row(entry.about):
+            return self._without_a_row(entry, {entry.about}, AnsweredBy.SELECTION)
+        if kind in UNASKED_KINDS:
+            return attrs.evolve(entry, answer=Exemption.BARE_POD if kind == "Pod" else Exemption.JOB)
+        if effects.loses_a_worker and has_one_node(self.plan) and not names_the_only_loss(self.plan):
+            return attrs.evolve(entry, answer=Exemption.ONLY_NODE)
+        if (entry.about, entry.event) in self._cells:
+            return attrs.evolve(entry, answer=AnsweredBy.VERDICT)
+        if effects.rolls_out and (why := why_no_rollout(self._workloads[entry.about])):
+            return attrs.evolve(entry, answer=Exemption.NO_ROLLOUT, why=why)
+        return attrs.evolve(entry, why="no search has that workload")
+
+    def of_pods(self, entry: Entry, pods: Sequence[PodStatus]) -> Entry:
+        """The entry of an owner that only its pods show."""
+        names = {*self._stand_ins.get(entry.about, ())}
+        if not any(self.plan.whole.is_asked_about(each) for each in pods):
+            return self._without_a_row(entry, names, AnsweredBy.SELECTION)
+        if not any(each.runs_permanently for each in pods):
+            return attrs.evolve(entry, answer=Exemption.JOB)
+        return self._without_a_row(entry, names, Exemption.UNKNOWN_OWNER)
+
+    def _without_a_row(self, entry: Entry, names: set[str], otherwise: AnsweredBy | Exemption) -> Entry:
+        """Every pod that an event moves must fit on the real nodes. names: the workloads that have these pods."""
+        whole, effects = self.plan.whole, effects_of(entry.event)
+        is_placed = any(pod.node for name in names for pod in whole.dumped.of_workload.get(name, ()))
+        moves = is_placed and Ref.named(entry.about).kind not in (*UNASKED_KINDS, "DaemonSet")
+        if not (moves and (effects.takes_a_worker or effects.loses_a_zone)) or has_one_node(self.plan):
+            return attrs.evolve(entry, answer=otherwise)
+        counted = next((each for each in self.plan.counted if each.question.event == entry.event), None)
+        if counted is None:
+            return attrs.evolve(entry, why="nothing has counted whether its pods fit on the other nodes")
+        for each in counted.losses:
+            # The rules of a workload in the file of the nodes are its own mistake, which hinders no row.
+            if not all(map(whole.is_beside_nodes, names & each.held)):
+                return attrs.evolve(entry, why=f"its rules allow no other node for its pod on {each.loss.name}")
+            if otherwise is not AnsweredBy.SELECTION and names & each.unreplaced:
+                return attrs.evolve(entry, why=f"its pod tolerates the loss of {each.loss.name}, and is not replaced")
+        if not effects.drains and any(entry.about in each.loss.waiting for each in counted.losses):
+            return attrs.evolve(entry, answer=otherwise if otherwise is AnsweredBy.SELECTION else Exemption.MAY_WAIT)
+        return attrs.evolve(entry, answer=AnsweredBy.CAPACITY)
+
+    @cached_property
+    def _cells(self) -> set[CellKey]:
+        return {*cells_of(self.plan)}
+
+    @cached_property
+    def _workloads(self) -> dict[str, Workload]:
+        return {full_name(each): each for each in workloads_of(self.plan.whole.described.applied[0])}
+
+    @cached_property
+    def _stand_ins(self) -> dict[str, list[str]]:
+        return grouped((str(each.owner), name) for name, each in self.plan.whole.dumped.stand_ins.items())

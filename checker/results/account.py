@@ -1,0 +1,68 @@
+"""The account of a check of events: what its input obliges it to answer, and what has answered each entry."""
+
+from collections.abc import Iterable, Iterator
+from enum import Enum
+from typing import Any
+
+from clusterproof.assumption_kinds import DetailLine
+from clusterproof.checker.results.codes import UNANSWERED
+from clusterproof.data_classes import frozen
+from clusterproof.groups import grouped
+from clusterproof.wording import dashed, some_of
+
+
+class AnsweredBy(Enum):
+    """What answers an entry without an exemption."""
+
+    VERDICT = "verdict"
+    CAPACITY = "capacity"
+    """The count of capacity. Each shortage that it finds gets a verdict."""
+    SELECTION = "selection"
+
+
+class Exemption(Enum):
+    """All that passes by design, each with the sentence that names it in the report."""
+
+    NO_ROLLOUT = "No rollout is checked for {names}, because {why}."
+    JOB = "Jobs and CronJobs are not checked for recovery: {names}."
+    BARE_POD = "Recovery is not checked for {names}, because nothing replaces a pod that has no controller."
+    UNKNOWN_KIND = "{names} may have pods, which are not checked, because the kind is unknown."
+    UNKNOWN_OWNER = "The steps of {names} are not searched, because the input does not have the template of the pods."
+    MAY_WAIT = "The pods of {names} may wait until a lost node returns, like those that read `may wait` in the table."
+    ONLY_NODE = "The loss of the only node is not checked for {names}, unless you name the event worker-lost."
+    IDLE = "No known pod is subject to {names}."
+
+    @property
+    def is_told_elsewhere(self) -> bool:
+        """Whether a caveat or a warning of the first screen says the same, so that only -v has its sentence."""
+        return self in (Exemption.UNKNOWN_OWNER, Exemption.MAY_WAIT, Exemption.ONLY_NODE, Exemption.IDLE)
+
+
+@frozen
+class Entry:
+    """An owner of pods, or an object that can hinder their recovery, under one event."""
+
+    about: str
+    event: str
+    answer: AnsweredBy | Exemption | None = None
+    """None while it is open, which makes the run UNDETERMINED."""
+    why: str = ""
+    """A clause that says why it is open or exempt."""
+
+
+def exempt_lines(entries: Iterable[Entry]) -> Iterator[str]:
+    """A sentence for each exemption that is used."""
+    used = grouped((each.answer, each) for each in entries)
+    for exemption in Exemption:
+        for why, names in grouped((each.why, each.about) for each in used.get(exemption, ())).items():
+            line = exemption.value.format(names=some_of(sorted({*names})), why=why)
+            yield DetailLine(line) if exemption.is_told_elsewhere else line
+
+
+def account_json(entries: Iterable[Entry]) -> list[dict[str, Any]]:
+    """The events of each object, by their answer."""
+    alike = grouped(((each.about, each.answer), each.event) for each in entries)
+    return [
+        {"object": about, "events": events, "answer": dashed(answer.name.lower()) if answer else UNANSWERED}
+        for (about, answer), events in alike.items()
+    ]

@@ -1,0 +1,153 @@
+"""Pairs of a flawed input that fails and a mended one that passes, for what the input obliges a check to answer."""
+
+from __future__ import annotations
+
+import attrs
+import pytest
+from support.harness.commands import run_on
+from support.kubernetes import dumps
+from support.kubernetes.builder import (
+    apart,
+    budget,
+    claim,
+    disk,
+    job,
+    mounts,
+    quota,
+    service,
+    thing,
+    with_metadata,
+)
+from support.kubernetes.checked_dumps import stored
+from support.kubernetes.tight_clusters import limits_of, operated, running, sized, workers
+
+from clusterproof.checker.recovery import planning
+from clusterproof.checker.results.account import Exemption
+
+pytestmark = [pytest.mark.slow, pytest.mark.usefixtures("in_empty_folder")]
+
+LOST, UPGRADE, ROLLOUT = (f"check --event={each}" for each in ("worker-lost", "upgrade", "rollout"))
+WEB = [*workers(4000, 4000), *running("web", 100, "n1")]
+GADGET = thing("Gadget", "db", "example.com/v1", spec={})
+
+
+def answers(ran):
+    """Return the answer for each object, by its bare name."""
+    return {each["object"].rpartition("/")[2]: each["answer"] for each in ran.data["account"]}
+
+
+def test_each_owner_has_an_answer():
+    """Rows have verdicts, counting answers for other pods, and the rest is exempt."""
+    ran = run_on(LOST, *WEB, *operated("broker", 100, "n1"), job(), GADGET)
+
+    assert ran.code == 0
+    assert answers(ran) == {"web": "verdict", "broker": "capacity", "migrate": "job", "db": "unknown-kind"}
+    assert "Gadget" in ran.out
+
+
+def test_a_forgotten_group_fails(monkeypatch):
+    """A plan that loses a workload does not pass."""
+    whole_plan = planning._whole_plan
+
+    def forgetful(*arguments):
+        plan, *rest = whole_plan(*arguments)
+        return attrs.evolve(plan, groups=plan.groups[1:]), *rest
+
+    monkeypatch.setattr(planning, "_whole_plan", forgetful)
+    ran = run_on(LOST, sized("web", 100), sized("api", 100))
+
+    assert (ran.code, sorted(answers(ran).values())) == (3, ["unanswered", "verdict"])
+
+
+def test_a_skipped_count_fails(monkeypatch):
+    """Without the count, nothing answers for the pods of an operator."""
+    monkeypatch.setattr(planning, "counted_capacity", lambda *_: iter(()))
+    ran = run_on(LOST, *WEB, *operated("broker", 100, "n1"))
+
+    assert (ran.code, answers(ran)["broker"]) == (3, "unanswered")
+
+
+@pytest.mark.parametrize(
+    ("option", "code"),
+    [
+        ("", 3),
+        ("--accept=broker:unanswered", 0),
+        ("--accept=web:unanswered", 3),
+        ("--accept=unschedulable", 3),
+        ("--workload=web", 0),
+    ],
+)
+def test_only_the_user_closes_an_open_entry(option, code):
+    """The pods of an operator keep apart, so one of them finds no node."""
+    assert run_on(f"{LOST} {option}", *WEB, *operated("broker", 100, "n1", "n2", **apart("broker"))).code == code
+
+
+@pytest.mark.parametrize(("volume", "code"), [(disk, 0), (claim, 1)])
+def test_only_a_disk_excuses_the_pod_of_an_operator(volume, code):
+    """A pod with a shared volume has to fit on another node."""
+    pods = [operated("broker", 3000, "n1", "n2", **mounts(name))[n] for n, name in enumerate("ab")]
+
+    assert run_on(LOST, *WEB, *pods, volume("a"), volume("b")).code == code
+
+
+@pytest.mark.parametrize("option", ["--fault=crash-container=1 --bound=states=50", "--set=scheduler=highest-score"])
+def test_no_option_hides_a_shortage(option):
+    """The count does not depend on how the rows are searched."""
+    assert run_on(f"{LOST} {option}", *WEB, *operated("broker", 3000, "n1", "n2")).code == 1
+
+
+def test_an_accepted_row_does_not_excuse_an_operator():
+    """Both lack a node in one trace."""
+    objects = *workers(4000, 4000), *running("web", 1500, "n1", "n2"), *operated("broker", 2000, "n1", "n2")
+
+    assert [run_on(f"{LOST} --accept={each}", *objects).code for each in ("web:worker-lost", "unschedulable")] == [1, 0]
+
+
+def test_the_only_node_is_exempt_under_all():
+    """Only the named event fails."""
+    named, exempt = (run_on(each, sized("web", 100), nodes=workers(4000)) for each in (LOST, "check --event=all"))
+
+    assert (named.code, named.data["findings"][0]["codes"]) == (1, ["only-node"])
+    assert (exempt.code, {each["answer"] for each in exempt.data["account"]}) == (0, {"verdict", "only-node"})
+
+
+def test_an_unknown_kind_limits_only_counts_and_idle_budgets():
+    """A dump shows its pods, and assumed nodes suffice for them."""
+    web = sized("web", 100)
+    plain = run_on(LOST, *WEB, GADGET), run_on(UPGRADE, web, GADGET)
+    limited = run_on(LOST, web, GADGET, nodes=workers(4000, 4000)), run_on(UPGRADE, web, GADGET, budget("db"))
+
+    assert [limits_of(each.cell()) for each in (*plain, *limited)] == [set(), set(), *[{"unmodelled-program"}] * 2]
+
+
+def test_an_unrelated_kind_excuses_no_selector():
+    """The Service contradicts the workload of its name."""
+    assert run_on(ROLLOUT, sized("web", 100), service(selector={"app": "wbe"}), GADGET).code == 1
+
+
+@pytest.mark.parametrize(("used", "code"), [("1", 0), ("2", 3)])
+def test_a_quota_counts_pods_that_the_input_lacks(used, code):
+    """Its status shows whether the surge pod fits."""
+    assert run_on(ROLLOUT, sized("web", 100), quota({"pods": "2"}) | {"status": {"used": {"pods": used}}}).code == code
+
+
+def test_an_unreadable_budget_beside_the_nodes_stays_open():
+    """It can hinder only a drain."""
+    dump = [*WEB, budget("other", minAvailable="many")]
+
+    assert [run_on(each, sized("web", 100), nodes=dump).code for each in (UPGRADE, LOST)] == [3, 0]
+
+
+def test_a_claim_that_is_being_deleted_stops_new_pods():
+    """The running pod still has it."""
+    web, *pods = running("web", 100, "n1", pod=mounts("data"))
+    claims = stored(claim("data")), with_metadata(stored(claim("data")), deletionTimestamp=dumps.ago(60))
+
+    assert [run_on(LOST, *workers(4000, 4000), stored(web), *pods, each).code for each in claims] == [0, 3]
+
+
+def test_the_manual_has_each_exemption(checkout):
+    """The table has a row for each."""
+    page = (checkout.root / "docs/events.md").read_text()
+
+    assert all(f"| `{each.name.lower().replace('_', '-')}` |" in page for each in Exemption)

@@ -1,0 +1,162 @@
+"""The drill, and checks with and without events, begin in the same cluster."""
+
+from __future__ import annotations
+
+import runpy
+from pathlib import Path
+
+import pytest
+from support.harness.commands import run_command, run_on
+from support.kubernetes import dumps
+from support.kubernetes.builder import budget, service, thing, with_metadata
+from support.kubernetes.tight_clusters import (
+    limits_of,
+    not_ready,
+    operated,
+    pods_of,
+    running,
+    sized,
+    worker,
+    workers,
+)
+
+from clusterproof.testing import PropertyFailed
+
+pytestmark = [pytest.mark.slow, pytest.mark.usefixtures("in_empty_folder")]
+
+LOST, UPGRADE = "check --event=worker-lost", "check --event=upgrade"
+DRAIN = "check --property=drain-is-not-blocked --fault=crash-container=0 --fault=stop-control-plane=0 --drain"
+TWO, WEB = workers(4000, 4000), sized("web", 100)
+LARGE = running("web", 3000, "n1", "n2")
+KARPENTER = {"karpenter.sh/nodepool": "main"}
+K3S = {"node-role.kubernetes.io/control-plane": "true", "node.kubernetes.io/instance-type": "k3s"}
+
+
+def labelled(nodes, labels):
+    """Return nodes with further labels."""
+    return [with_metadata(each, labels=each["metadata"]["labels"] | labels) for each in nodes]
+
+
+def node_pool(name="main", *, ready=True, template=None, **limits):
+    """Return a NodePool of Karpenter."""
+    spec, status = (
+        {"limits": limits, "template": {"spec": template or {"expireAfter": "720h"}}},
+        {"conditions": [dumps.condition("Ready", ready)]},
+    )
+    return thing("NodePool", name, "karpenter.sh/v1", spec=spec, status=status)
+
+
+@pytest.mark.parametrize("words", [UPGRADE, f"{DRAIN}=n1", "drill --drain=n1"])
+def test_a_budget_beside_the_nodes_holds_a_drain(words):
+    """Its namesake among the manifests replaces it."""
+    dump = [*TWO, *running("web", 100, "n2"), *running("db", 100, "n1"), budget("db", minAvailable=1)]
+
+    assert [run_on(words, WEB, *more, nodes=dump).code for more in ([], [budget("db")])] == [1, 0]
+
+
+def test_a_budget_holds_only_the_drain_of_its_node():
+    """A check without events names the pods that it does not move."""
+    ran = run_on(f"{DRAIN}=n2", WEB, nodes=[*TWO, *running("db", 100, "n1"), budget("db", minAvailable=1)])
+
+    assert (ran.code, {one["code"] for each in ran.data["properties"] for one in each["limits"]}) == (0, {"fixed-pods"})
+
+
+def test_the_flaws_of_that_dump_fail_nothing():
+    """It has a crashing workload, a wrong selector and an invalid object."""
+    flawed = sized("db", 100), dumps.pod("db-0", "n1", waiting="CrashLoopBackOff"), service("db", {"app": "bd"})
+
+    ran = run_on(f"{LOST} --strict", WEB, nodes=[*TWO, *flawed, sized("api", 100, -1)])
+
+    assert (ran.code, ran.shown) == (0, {("Deployment/web", "worker-lost"): "PROVED"})
+
+
+@pytest.mark.parametrize("rest", [[not_ready(TWO[1])], [TWO[1], *operated("broker", 3950, "n2")]], ids=["dead", "full"])
+def test_a_named_drain_meets_the_real_spare_node(rest):
+    """Only an explicit model keeps the healthy and empty node."""
+    objects = TWO[0], *rest, *running("web", 100, "n1", "n1"), budget()
+
+    assert [run_on(f"{DRAIN}=n1 {each}", *objects).code for each in ("", "--set=model=0.7")] == [1, 0]
+
+
+@pytest.mark.parametrize("release", ["V0_7", "V0_8"])
+def test_a_pinned_test_keeps_its_reading(release):
+    """Its steps need the spare node to be empty, as release 0.7 read it, or to be full."""
+    objects = *TWO, *operated("broker", 3950, "n2"), *running("web", 100, "n1", "n1")
+    if release == "V0_8":
+        run_on(f"{DRAIN}=n1 --out=found", *objects, budget())
+    else:
+        run_on(f"{DRAIN}=n2 --out=found --set=model=0.4", *objects, budget(minAvailable=2))
+    assert run_command("pin", str(next(Path("found").glob("*-n?.json"))), "pinned").code == 0
+    (file,) = Path("pinned").glob("*.py")
+    file.write_text(file.read_text().replace('"model": "0.4"', '"start": "deployed"'))
+    (test,) = (each for name, each in runpy.run_path(str(file)).items() if name.startswith("test_"))
+
+    with pytest.raises(PropertyFailed, match="REFUTED"):
+        test()
+
+
+def test_fewer_workers_keep_their_size():
+    """The nodes of a dump do not give way to unlimited ones."""
+    assert [run_on(f"{LOST} --workers={n}", *workers(4000, 4000, 4000), *LARGE).code for n in (2, 3)] == [1, 0]
+
+
+@pytest.mark.parametrize(("homes", "code"), [(("n1", "n1"), 1), (("n1", "n2"), 0)])
+def test_the_drill_loses_a_server(homes, code):
+    """Two servers of k3s without etcd are enough."""
+    objects = *labelled(TWO, K3S), *running("web", 100, *homes), service()
+
+    assert run_on("drill --event=worker-lost --placements=0", *objects).code == code
+
+
+@pytest.mark.parametrize("label", ["node.kubernetes.io/microk8s-controlplane", "node-role.kubernetes.io/controlplane"])
+def test_a_server_with_another_label_is_needed(label):
+    """Its loss is not checked."""
+    ran = run_on(LOST, WEB, nodes=[*labelled(TWO[:1], {label: "true"}), TWO[1]])
+
+    assert limits_of(ran.cell()) == {"control-plane-node"}
+
+
+def test_another_scheduler_refutes_no_start():
+    """Admission has given it to the running pod."""
+    node = worker("n1", 4000, taints=[{"key": "fargate", "effect": "NoSchedule"}])
+
+    assert run_on("check --event=container-crash", node, WEB, *pods_of(WEB, "n1", schedulerName="fargate")).code == 3
+
+
+POOLS = {
+    "ready": ([node_pool()], 0),
+    "not ready": ([node_pool(ready=False)], 1),
+    "a new taint": ([node_pool(template={"taints": [{"key": "team", "effect": "NoSchedule"}]})], 1),
+    "at its limit": ([node_pool(cpu="8")], 1),
+    "room for a smaller machine": ([node_pool(cpu="11")], 3),
+    "a second pool": ([node_pool(cpu="8"), node_pool("spare")], 3),
+    "its own pod fits": (running("karpenter", 1000, "n1"), 0),
+    "its own pod is lost": ([*running("karpenter", 1000, "n1"), *running("api", 500, "n2")], 1),
+    "it has a second pod": (running("karpenter", 1000, "n1", "n2"), 0),
+}
+
+
+@pytest.mark.parametrize("name", POOLS)
+def test_a_node_is_added_only_if_the_input_allows_it(name):
+    """The pod of a lost node needs a new one."""
+    objects, code = POOLS[name]
+
+    assert run_on(LOST, *labelled(TWO, KARPENTER), *LARGE, *objects).code == code
+
+
+@pytest.mark.parametrize(("flag", "code"), [("cores-total=0:12", 0), ("cores-total=0:8", 1), ("memory-total=0:128", 1)])
+def test_the_totals_of_the_cluster_autoscaler(flag, code):
+    """They count all nodes."""
+    scaler = running("cluster-autoscaler", 100, "n1", container={"command": ["./cluster-autoscaler", f"--{flag}"]})
+
+    assert run_on(LOST, *TWO, *LARGE, *scaler).code == code
+
+
+def test_a_provider_may_add_no_node():
+    """A setting or a spot machine says so."""
+    pool = labelled(TWO, {"kubernetes.azure.com/agentpool": "main"})
+    spot = labelled(pool, {"kubernetes.azure.com/scalesetpriority": "spot"})
+    asked = ("", pool), ("--set=new_nodes_first=none", pool), ("", spot)
+    objects = *running("web", 1500, "n1", "n1"), *running("api", 3000, "n2"), budget()
+
+    assert [run_on(f"{UPGRADE} {option}", *nodes, *objects).code for option, nodes in asked] == [0, 1, 1]
