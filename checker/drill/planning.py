@@ -18,6 +18,7 @@ from clusterproof.checker.drill.simulate.building import drilled_cluster
 from clusterproof.checker.drill.simulate.cluster import DrilledCluster
 from clusterproof.checker.inputs.clusters.assumed_storage import with_assumed_storage
 from clusterproof.checker.inputs.clusters.cluster_scope import refuse_unknown_settings
+from clusterproof.checker.inputs.clusters.comparison.of_selected import hindrances_beside_nodes
 from clusterproof.checker.inputs.clusters.events.catalogue import EVENTS, Event, with_place
 from clusterproof.checker.inputs.clusters.facts.applications import Application, applications, with_addresses
 from clusterproof.checker.inputs.clusters.facts.argo_rollouts import ROLLOUTS, without_namesakes
@@ -130,6 +131,7 @@ def plan_of(request: Request, inputs: Inputs) -> DrillPlan:
         facts=Facts(
             request=request,
             manifests=manifests,
+            hindrances=inputs.hindrances,
             with_unselected=inputs.with_unselected,
             applications=applications,
             cluster=cluster,
@@ -190,7 +192,8 @@ def drilled_inputs(request: Request, *, may_be_empty: bool = False) -> Inputs:
     inputs = read_files(complete, ROLLOUTS, with_operators=True)
     if not (complete.nodes or complete.cluster) and file_of_dumped_nodes(request, inputs.applied[0]):
         inputs = on_dumped_nodes(inputs, request)
-    inputs = running_cluster(inputs, PoolSettings.of(request), request.dumps_read_by).selected()
+    running = running_cluster(inputs, PoolSettings.of(request), request.dumps_read_by)
+    inputs = attrs.evolve(running.selected(), hindrances=tuple(hindrances_beside_nodes(running, request)))
     if not (modelled(inputs.applied[0]) or inputs.applied[0].omitted or may_be_empty):
         raise nothing_to_check(complete, inputs)
     first, *later = map(as_drilled, inputs.applied)

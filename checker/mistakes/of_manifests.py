@@ -23,15 +23,17 @@ from clusterproof.checker.results.mistake import VALIDATION_CODES, Consequence, 
 from clusterproof.models.kubernetes.api import Manifests
 from clusterproof.models.kubernetes.api.manifests import Selection, is_workload
 from clusterproof.models.kubernetes.api.refs import ADDRESS, PART, Ref
+from clusterproof.models.kubernetes.api.status import PodStatus
 from clusterproof.models.kubernetes.manifests.backends import read_backends
 from clusterproof.models.kubernetes.manifests.kinds import CLUSTER_SCOPED
 from clusterproof.models.kubernetes.manifests.network_policies import NETWORK_POLICY
 from clusterproof.models.kubernetes.manifests.routes import Route, routes
+from clusterproof.models.kubernetes.setup.workloads import identity_of, template_of, workloads_of
 
 
 def mistakes_in(inputs: Inputs, request: Request) -> tuple[Mistake, ...]:
     """The mistakes in the manifests that are deployed before any event. Raises UsageError and ManifestError."""
-    manifests = inputs.applied[0]
+    manifests = _without_outdated_pods(inputs.applied[0])
     facts = ManifestFacts(
         manifests=manifests,
         coverage=unread_in(manifests, inputs.folders),
@@ -48,6 +50,19 @@ def mistakes_in(inputs: Inputs, request: Request) -> tuple[Mistake, ...]:
         if _is_asked_about(note, selection)
     ]
     return in_order(found)
+
+
+def _without_outdated_pods(manifests: Manifests) -> Manifests:
+    """A running pod excuses no Service if the template gives its successor another value of a label."""
+    labels = {identity_of(each): template_of(each).labels for each in workloads_of(manifests)}
+
+    def is_current(pod: PodStatus) -> bool:
+        is_deployed = pod.workload in manifests.status.workloads
+        return is_deployed or all(pod.labels.get(k, v) == v for k, v in labels.get(pod.workload, {}).items())
+
+    return attrs.evolve(
+        manifests, status=attrs.evolve(manifests.status, pods=tuple(filter(is_current, manifests.status.pods)))
+    )
 
 
 def _is_asked_about(note: Note, selection: Selection) -> bool:

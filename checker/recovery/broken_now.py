@@ -27,7 +27,7 @@ from clusterproof.models.kubernetes.api.refs import Ref
 from clusterproof.models.kubernetes.api.selectors import matches_labels
 from clusterproof.models.kubernetes.one_way_needs import serving_workloads
 from clusterproof.properties.nodes import drain_is_not_blocked
-from clusterproof.wording import dashed, some_of
+from clusterproof.wording import dashed
 
 
 def contradictions_in(plan: EventPlan) -> tuple[Contradiction, ...]:
@@ -81,14 +81,9 @@ def _really_selected(service: api.Service, present: Present) -> Iterator[str]:
 def _with_clients(found: Contradiction, clients: Mapping[str, Sequence[str]], whole: WholeCluster) -> Contradiction:
     """The pods of an unknown owner have no row, so they get a verdict of their own."""
     struck = reachable(clients, *found.workloads)
-    asked = {name for name in struck if _is_asked_without_a_row(name, whole)}
-    if asked:
+    if asked := [name for name in struck if _is_asked_without_a_row(name, whole)]:
         found = attrs.evolve(found, verdict=Verdict.UNDETERMINED)
-    others = sorted({*asked, *filter(whole.has_row, struck)}.difference(found.workloads))
-    if not others:
-        return found
-    text = f"{found.text} These pods are needed by {some_of(others)}."
-    return attrs.evolve(found, workloads=(*found.workloads, *others), text=text)
+    return found.needed_by([*asked, *filter(whole.has_row, struck)])
 
 
 def _is_asked_without_a_row(workload: str, whole: WholeCluster) -> bool:

@@ -143,7 +143,7 @@ def _planned_subject(
     plan = attrs.evolve(plan, contradictions=contradictions_in(plan), account=account)
     subject = attrs.evolve(
         with_together_lines(_description(cluster, request, plan), groups),
-        room=None if plan.room is None else summary_of(plan.room, whole, questions),
+        room=None if plan.room is None else summary_of(plan.room, whole, questions, plan.counted),
         inputs=inputs,
         blind_spots=blind_spots(
             whole.described,

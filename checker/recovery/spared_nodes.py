@@ -18,9 +18,12 @@ def has_one_node(plan: EventPlan) -> bool:
     return bool(given.nodes or given.cluster) and len(plan.whole.inputs.topology.nodes) == 1
 
 
-def names_the_only_loss(plan: EventPlan) -> bool:
-    """Whether the user asks for the loss of that node by name, and not just for all events."""
-    return has_one_node(plan) and WORKER_LOST in map(dashed, plan.request.events)
+def named_only_node(plan: EventPlan) -> str:
+    """The only node that is up, if the user asks for its loss by name, and not just for all events; else empty."""
+    whole = plan.whole
+    up = [each.name for each in whole.inputs.topology.nodes if each.name not in whole.present.dead_nodes]
+    is_named = bool(whole.request.nodes or whole.request.cluster) and WORKER_LOST in map(dashed, plan.request.events)
+    return up[0] if is_named and len(up) == 1 else ""
 
 
 def loses_the_only_node(plan: EventPlan, question: Question) -> bool:

@@ -39,6 +39,8 @@ def _verdict(
     unshown = [each for each in losses if shown.isdisjoint(each.stranded) and struck.isdisjoint(each.loss.nodes)]
     if len(unshown) < len(losses):  # the pool's finding may be accepted, and must not hide a sum about other pods
         unshown = [each for each in unshown if each.loss.is_proved_by_sum]
+    # A simulation moves only the pods that are known exactly, so its finding says nothing about the others.
+    unshown += (each for each in losses if each not in unshown and each.inexact - cells.keys())
     judged = plan.judged_for_room(counted.question)
     is_built_in = not plan.additions.own_components  # the count knows only Kubernetes' own components
     if not is_built_in:

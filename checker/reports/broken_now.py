@@ -12,7 +12,6 @@ from clusterproof.checker.reports.acceptance import Accepted
 from clusterproof.checker.reports.answers import Answer
 from clusterproof.checker.reports.cell_answers import Answered
 from clusterproof.checker.reports.terminal import Terminal
-from clusterproof.checker.results.codes import UNANSWERED
 from clusterproof.checker.results.contradiction import Contradiction
 from clusterproof.checker.results.reasons import parts_of
 from clusterproof.checker.results.verdict import Verdict
@@ -26,7 +25,7 @@ MAX_SHOWN = 5
 def with_broken_now(answered: Answered, found: Sequence[Contradiction], accepted: Sequence[Accepted]) -> Answer:
     """The answer, which is excused if the user accepts all that is broken now, and no event has added anything."""
     answer, one = answered
-    if one.code == UNANSWERED:
+    if one.code and one.verdict is Verdict.UNDETERMINED:
         entry = _entry_for([one.code], one.object_name, answer, accepted)
         return (
             evolve(answer, state="not checked", note=f"{entry} (as {one.code})", is_excused=True) if entry else answer

@@ -2,10 +2,14 @@
 
 from __future__ import annotations
 
-from typing import Any
+from collections.abc import Iterable
+from typing import Any, Self
+
+import attrs
 
 from clusterproof.checker.results.verdict import Verdict
 from clusterproof.data_classes import frozen
+from clusterproof.wording import some_of
 
 
 @frozen(kw_only=True)
@@ -38,6 +42,14 @@ class Contradiction:
         if event:
             return about in self.workloads and event in self.events
         return about == self.about or (about in (*self.workloads, *self.services) and not self.only_drains)
+
+    def needed_by(self, clients: Iterable[str]) -> Self:
+        """The same, which also concerns some workloads that need its pods."""
+        others = sorted({*clients}.difference(self.workloads))
+        if not others:
+            return self
+        text = f"{self.text} These pods are needed by {some_of(others)}."
+        return attrs.evolve(self, workloads=(*self.workloads, *others), text=text)
 
     def to_json(self) -> dict[str, Any]:
         """As JSON."""

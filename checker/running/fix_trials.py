@@ -118,6 +118,8 @@ def _judged(
 ) -> tuple[Trial, list[Trace]]:
     """The effect of some changes on the wanted properties and on the others, and the counterexamples against them."""
     before, after = by_key(first), by_key(result)
+    if any(wanted.values()):  # pods without a row have a verdict only while they lack capacity
+        wanted = {key: cells for key, cells in wanted.items() if cells or key in after}
     own = [in_own_cells(one, result, wanted[key]) for key, one in after.items() if key in wanted]
     partly = {key: in_passed_cells(one, first, result) for key, one in after.items()}
     held = [one if _has_held(key, before, wanted) else partly[key] for key, one in after.items()]

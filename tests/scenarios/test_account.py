@@ -96,11 +96,15 @@ def test_no_option_hides_a_shortage(option):
     assert run_on(f"{LOST} {option}", *WEB, *operated("broker", 3000, "n1", "n2")).code == 1
 
 
-def test_an_accepted_row_does_not_excuse_an_operator():
-    """Both lack a node in one trace."""
-    objects = *workers(4000, 4000), *running("web", 1500, "n1", "n2"), *operated("broker", 2000, "n1", "n2")
+@pytest.mark.parametrize("spec", [{}, mounts("unread")], ids=["exact", "inexact"])
+def test_an_accepted_row_does_not_excuse_an_operator(spec):
+    """Both lack a node after the same loss."""
+    objects = *workers(4000, 4000), *running("web", 1500, "n1", "n2"), *operated("broker", 2000, "n1", "n2", **spec)
 
-    assert [run_on(f"{LOST} --accept={each}", *objects).code for each in ("web:worker-lost", "unschedulable")] == [1, 0]
+    assert [
+        run_on(f"{LOST} --accept={each}", *objects).code
+        for each in ("web:worker-lost", "web:unschedulable", "unschedulable")
+    ] == [1, 1, 0]
 
 
 def test_the_only_node_is_exempt_under_all():

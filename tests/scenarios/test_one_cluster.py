@@ -8,12 +8,15 @@ from pathlib import Path
 import pytest
 from support.harness.commands import run_command, run_on
 from support.kubernetes import dumps
-from support.kubernetes.builder import budget, service, thing, with_metadata
+from support.kubernetes.builder import ZONE, as_text, budget, init, ports, quota, service, thing, with_metadata
 from support.kubernetes.tight_clusters import (
+    beside,
+    in_pool,
     limits_of,
     not_ready,
     operated,
     pods_of,
+    priority_class,
     running,
     sized,
     worker,
@@ -46,7 +49,9 @@ def node_pool(name="main", *, ready=True, template=None, **limits):
     return thing("NodePool", name, "karpenter.sh/v1", spec=spec, status=status)
 
 
-@pytest.mark.parametrize("words", [UPGRADE, f"{DRAIN}=n1", "drill --drain=n1"])
+@pytest.mark.parametrize(
+    "words", [UPGRADE, f"{DRAIN}=n1", "drill --drain=n1", "drill --event=upgrade --accept=upgrade<=1h"]
+)
 def test_a_budget_beside_the_nodes_holds_a_drain(words):
     """Its namesake among the manifests replaces it."""
     dump = [*TWO, *running("web", 100, "n2"), *running("db", 100, "n1"), budget("db", minAvailable=1)]
@@ -95,6 +100,48 @@ def test_a_pinned_test_keeps_its_reading(release):
         test()
 
 
+HOST_PORT = ports(80, hostPort=80)
+CRASHING = [sized("db", 100), dumps.pod("db-0", "n1", waiting="CrashLoopBackOff"), service("db")]
+NEIGHBOURS = {
+    "an affinity": (sized("web", 100, pod=beside("db")), running("db", 100, "n1"), 0),
+    "a host port": (sized("web", 100, container=HOST_PORT), running("edge", 100, "n1", "n2", container=HOST_PORT), 1),
+    "a full quota": (WEB, [*running("db", 100, "n1"), quota({"pods": "1"})], 1),
+    "a wait": (sized("web", 100, pod=init("until nc -z db 80; do sleep 1; done")), CRASHING, 3),
+    "placeholders": (WEB, operated("filler", 4000, "n1", "n2", priority=-1), 0),
+}
+
+
+@pytest.mark.parametrize("name", NEIGHBOURS)
+def test_a_check_without_events_meets_the_neighbours(name):
+    """Other pods do more than take capacity, and some can be preempted."""
+    web, others, code = NEIGHBOURS[name]
+    words = "check --property=replicas-converge --fault=crash-container=0 --fault=stop-control-plane=0"
+
+    assert run_on(words, web, nodes=[*TWO, *others]).code == code
+
+
+def test_running_pods_hide_no_flaw_of_a_change():
+    """The dump still has the pods that the change removes, or labels anew."""
+    dump = [*TWO, *running("db", 100, "n1"), service("db")]
+    Path("old.yaml").write_text(as_text(WEB, sized("db", 100), service("db")))
+    relabelled = with_metadata(sized("store", 100), name="db")
+
+    assert run_on(f"{LOST} --from=old.yaml", WEB, service("db"), nodes=dump).code == 1
+    assert run_on(LOST, relabelled, nodes=dump).code == 1
+
+
+def test_the_count_preempts_like_the_scheduler():
+    """The pod of the DaemonSet has the lowest priority, and no other node."""
+    agent = sized("agent", 1000, kind="DaemonSet", pod=in_pool("b"))
+    urgent, filler = ({"priorityClassName": name, "priority": n} for name, n in (("high", 9), ("low", 1)))
+    nodes = worker("n1", 1000), worker("n2", 1000, pool="b"), worker("n3", 1000), worker("n4", 500)
+    pods = *running("web", 1000, "n1", pod=urgent), *running("api", 500, "n3", pod=filler), *pods_of(agent, "n2")
+
+    ran = run_on(f"{LOST} --stop-at-first", *nodes, priority_class("high", 9), priority_class("low", 1), agent, *pods)
+
+    assert ran.data["capacity"][0]["losses"][0]["without_room"] == ["DaemonSet/agent"]
+
+
 def test_fewer_workers_keep_their_size():
     """The nodes of a dump do not give way to unlimited ones."""
     assert [run_on(f"{LOST} --workers={n}", *workers(4000, 4000, 4000), *LARGE).code for n in (2, 3)] == [1, 0]
@@ -127,6 +174,11 @@ POOLS = {
     "ready": ([node_pool()], 0),
     "not ready": ([node_pool(ready=False)], 1),
     "a new taint": ([node_pool(template={"taints": [{"key": "team", "effect": "NoSchedule"}]})], 1),
+    "a manifest after it": ([node_pool(ready=False), node_pool() | {"status": {}}], 1),
+    "only another zone": (
+        [node_pool(template={"requirements": [{"key": ZONE, "operator": "NotIn", "values": ["zone-a"]}]})],
+        3,
+    ),
     "at its limit": ([node_pool(cpu="8")], 1),
     "room for a smaller machine": ([node_pool(cpu="11")], 3),
     "a second pool": ([node_pool(cpu="8"), node_pool("spare")], 3),

@@ -314,6 +314,26 @@ other-workloads:
       spec: {nodeName: n1, containers: [{name: db, image: db}]}
       status: {phase: Running}
   options: --nodes k8s/cluster.txt
+hindered-now:
+  explanation: A dump in --nodes has a budget that blocks the drain, or a server that is down and that new pods need.
+  files:
+    cluster.txt: |
+      {apiVersion: v1, kind: Node, metadata: {name: n1}}
+      ---
+      {apiVersion: v1, kind: Node, metadata: {name: n2}}
+      ---
+      apiVersion: v1
+      kind: Pod
+      metadata:
+        name: db-0
+        labels: {app: db}
+        ownerReferences: [{apiVersion: apps/v1, kind: StatefulSet, name: db, controller: true}]
+      spec: {nodeName: n1, containers: [{name: db, image: db}]}
+      status: {phase: Running}
+      ---
+      {apiVersion: policy/v1, kind: PodDisruptionBudget, metadata: {name: db}, spec: {minAvailable: 1,
+        selector: {matchLabels: {app: db}}}}
+  options: --nodes k8s/cluster.txt --event upgrade
 needed-server:
   explanation: A control-plane node that takes pods is lost only if the other ones keep a quorum.
   dump: true

@@ -15,6 +15,7 @@ from clusterproof.checker.inputs.clusters.present.record import Eviction, Presen
 from clusterproof.checker.inputs.targets.request import DrillChoice, Request
 from clusterproof.checker.mistakes.rule import ManifestFacts
 from clusterproof.checker.reports.acceptance import Accepted
+from clusterproof.checker.results.contradiction import Contradiction
 from clusterproof.data_classes import frozen
 from clusterproof.models.kubernetes.api import NodeSpec
 from clusterproof.models.kubernetes.api.manifests import Manifests
@@ -29,6 +30,7 @@ class Facts(ManifestFacts):
     request: Request
     with_unselected: Manifests | None = None
     """Also the objects of a running cluster that the user has not selected."""
+    hindrances: Sequence[Contradiction] = ()
     applications: Sequence[Application]
     cluster: DrilledCluster
     nodes: Sequence[NodeSpec]

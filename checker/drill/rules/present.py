@@ -11,7 +11,7 @@ from clusterproof.checker.inputs.clusters.present.record import Present, RealWor
 from clusterproof.checker.inputs.clusters.shared_servers import shared_servers
 from clusterproof.checker.inputs.clusters.workers import workers_of
 from clusterproof.checker.mistakes.notes import WHOLE_CLUSTER, Basis, Note, note_on
-from clusterproof.checker.mistakes.rule import assumption, unchecked, warning
+from clusterproof.checker.mistakes.rule import assumption, error, unchecked, warning
 from clusterproof.models.kubernetes.api.refs import Ref
 from clusterproof.models.kubernetes.api.status import NOT_READY, ContainerStatus, PodStatus
 from clusterproof.models.kubernetes.setup.workloads import full_name
@@ -344,3 +344,17 @@ def needed_server(facts: Facts) -> Iterator[Note]:
     """These nodes take pods, but no event loses them."""
     if needed := tuple(each.name for each in shared_servers(facts.nodes) if not each.can_be_lost):
         yield Note(objects=WHOLE_CLUSTER, data={"nodes": needed})
+
+
+@error(
+    "Something in the file of the nodes hinders a workload or a drain",
+    "{text}",
+    "Resolve this first. To simulate it, give that file with -f.",
+    comes_first=True,
+)
+def hindered_now(facts: Facts) -> Iterator[Note]:
+    """The simulation has neither these workloads nor their budgets."""
+    is_drained = any(each.name == "upgrade" for each in facts.events)
+    for each in facts.hindrances if facts.present.is_exact else ():
+        if not each.only_drains or (is_drained and any(map(facts.present.is_asked_about, each.nodes))):
+            yield note_on(Ref.named(each.about), text=each.text)

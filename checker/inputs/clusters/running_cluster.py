@@ -6,6 +6,7 @@ Nothing in this module knows which command asks. A command that simplifies the r
 from __future__ import annotations
 
 from functools import cached_property
+from math import inf
 
 import attrs
 
@@ -19,14 +20,17 @@ from clusterproof.checker.inputs.clusters.present.reading import joined_status, 
 from clusterproof.checker.inputs.clusters.present.record import Present
 from clusterproof.checker.inputs.clusters.present.stand_ins import with_stand_ins
 from clusterproof.checker.inputs.clusters.present.successors import with_injections
-from clusterproof.checker.inputs.clusters.selected_part import selected_part
+from clusterproof.checker.inputs.clusters.selected_part import selected_part, with_quotas_beside
 from clusterproof.checker.inputs.clusters.shared_servers import with_shared_servers
+from clusterproof.checker.inputs.clusters.workload_index import WorkloadIndex
 from clusterproof.checker.inputs.targets.release import Release
 from clusterproof.data_classes import frozen
 from clusterproof.models.kubernetes import api
 from clusterproof.models.kubernetes.api.refs import Ref
+from clusterproof.models.kubernetes.decisions.preemption import NEVER
+from clusterproof.models.kubernetes.setup.constants.admitted_pods import with_admitted_pods
 from clusterproof.models.kubernetes.setup.initial.groups import names_in
-from clusterproof.models.kubernetes.setup.workloads import workloads_of
+from clusterproof.models.kubernetes.setup.workloads import full_name, template_of, workloads_of
 
 
 def running_cluster(inputs: Inputs, settings: PoolSettings, release: Release) -> RunningCluster:
@@ -71,10 +75,9 @@ class RunningCluster:
         """How the dump differs from a cluster in which every pod is new and ready."""
         if not self.has_state:
             return Comparison()
-        selection, topology = self.read.applied[0].selection, self.read.topology
-        rows = {name for name in self._own.workloads if Ref.named(name) in selection}
+        topology = self.read.topology
         real_nodes = topology if self.read.has_real_nodes else attrs.evolve(topology, nodes=())
-        return compared_with_the_dump(self._complete, self.present, real_nodes, rows)
+        return compared_with_the_dump(self._complete, self.present, real_nodes, self.rows)
 
     def whole(self) -> Inputs:
         """All workloads and stand-ins. On assumed nodes, only the health and the budgets of the stand-ins count."""
@@ -90,16 +93,31 @@ class RunningCluster:
         return attrs.evolve(self.read, applied=(selected_part(first), *later), with_unselected=first)
 
     def among_fixed_pods(self) -> Inputs:
-        """The selected objects with their successors, on the capacity that all other pods leave where they are."""
-        inputs = self.selected()
-        if not (self.has_state and inputs.has_real_nodes):
-            return self._for_a_search(inputs)
-        own = names_in(inputs.applied)
-        others = (pod for name, pods in self.dumped.of_workload.items() if name not in own for pod in pods)
-        lasting = (each for each in others if each.workload[0] != "Job")
-        topology = with_dumped_state(inputs.topology, [*self.dumped.staying, *lasting])
-        applied = tuple(map(self._with_successors, inputs.applied))
-        return self._for_a_search(attrs.evolve(inputs, applied=applied, topology=topology))
+        """The selected workloads and their neighbours, on what all other pods leave of the nodes and the quotas."""
+        if not (self.has_state and self.read.has_real_nodes):
+            return self._for_a_search(self.selected())
+        (whole, *later), neighbours = self.read.applied, self._neighbours()
+        stand_ins = [each for each in self.dumped.lasting if Ref.to(each.workload) in neighbours]
+        first = self._with_successors(with_stand_ins(selected_part(whole, neighbours), stand_ins))
+        own = names_in([first, *later])
+        moving = (pod for name, pods in self.dumped.of_workload.items() if name not in own for pod in pods)
+        fixed = [*self.dumped.staying, *(each for each in moving if each.workload[0] != "Job")]
+        specs = [template_of(each).spec for each in workloads_of(with_admitted_pods(first))]
+        lowest = min((-inf if each.preemption_policy == NEVER else each.priority for each in specs), default=0)
+        topology = with_dumped_state(self.read.topology, [each for each in fixed if each.priority >= lowest])
+        applied = tuple(with_quotas_beside(each, fixed) for each in (first, *map(self._with_successors, later)))
+        return self._for_a_search(attrs.evolve(self.read, applied=applied, topology=topology, with_unselected=whole))
+
+    def _neighbours(self) -> set[Ref]:
+        """The workloads that share a host port or a required scheduling rule with a selected one."""
+        index = WorkloadIndex(workloads_of(self._complete))
+        pairs = zip(index.workloads, index.neighbours(), strict=True)
+        return {Ref.to(index.workloads[n]) for each, near in pairs if full_name(each) in self.rows for n in near}
+
+    @cached_property
+    def rows(self) -> set[str]:
+        """The selected workloads."""
+        return {name for name in self._own.workloads if Ref.named(name) in self.read.applied[0].selection}
 
     def _for_a_search(self, inputs: Inputs) -> Inputs:
         """No run may refute anything by a budget that its operator would relax. The comparison reports it."""

@@ -10,7 +10,7 @@ import attrs
 
 from clusterproof.checker.inputs.clusters.cluster_facts import cluster_facts, scope_line, start_text
 from clusterproof.checker.inputs.clusters.cluster_scope import refuse_unknown_settings
-from clusterproof.checker.inputs.clusters.comparison.without_events import contradictions_without_events
+from clusterproof.checker.inputs.clusters.comparison.of_selected import contradictions_without_events
 from clusterproof.checker.inputs.clusters.dumped_pods import as_described
 from clusterproof.checker.inputs.clusters.inputs import (
     Inputs,

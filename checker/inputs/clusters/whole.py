@@ -153,12 +153,6 @@ class WholeCluster:
         namespace = self.request.namespace or self.present.status.inventory.namespace
         return namespace in ("", pod.namespace) and Ref("Pod", pod.name, pod.namespace) not in self._beside_nodes
 
-    def is_beside_nodes(self, workload: str) -> bool:
-        """Whether only the file of the nodes has a workload, or the pods of a stand-in."""
-        real = self.present.workloads.get(workload)
-        pods = {Ref("Pod", each.name, each.namespace) for each in real.all_pods} if real else set()
-        return Ref.named(workload) in self._beside_nodes or (bool(pods) and pods <= self._beside_nodes)
-
     @cached_property
     def _beside_nodes(self) -> frozenset[Ref]:
         as_in_0_7 = (Ref("Pod", each.name, each.namespace) for each in self.described.topology.status.pods)

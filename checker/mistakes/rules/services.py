@@ -104,7 +104,7 @@ def _may_mean_other_pods(service: api.Service, facts: ManifestFacts) -> bool:
     """Whether a Service may not be meant for the workload of its name. An unrelated object does not excuse it."""
     words = [service.metadata.name, *(service.selector or {}).values()]
     near = (each for each in facts.coverage.parts if each.reaches(service.metadata.namespace))
-    is_related = any(not part.is_read or any(f"-{part.ref.name}-" in f"-{e}-" for e in words) for part in near)
+    is_related = any(not part.ref.name or f"-{part.ref.name}-" in f"-{each}-" for part in near for each in words)
     return is_related or any(each.has_alternatives for each in facts.coverage.folders)
 
 

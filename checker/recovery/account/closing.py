@@ -9,7 +9,7 @@ from clusterproof.checker.recovery.account.open_growth import with_open_growth
 from clusterproof.checker.recovery.cells import cells_of
 from clusterproof.checker.recovery.plan import EventPlan
 from clusterproof.checker.recovery.questions import asks_for_convergence
-from clusterproof.checker.recovery.spared_nodes import names_the_only_loss
+from clusterproof.checker.recovery.spared_nodes import named_only_node
 from clusterproof.checker.results.account import AnsweredBy, Entry
 from clusterproof.checker.results.cell import NOT_ASKED, WORKER_LOST
 from clusterproof.checker.results.codes import ONLY_NODE, UNANSWERED
@@ -76,9 +76,9 @@ def _unanswered(entries: Sequence[Entry]) -> PropertyResult:
 
 def _lost_only_node(plan: EventPlan, result: CheckResult) -> Iterator[PropertyResult]:
     is_asked = any(each.event == WORKER_LOST and each.word != NOT_ASKED for each in result.cells)
-    if is_asked and names_the_only_loss(plan) and asks_for_convergence(plan.request):
-        node = f"Node/{plan.whole.inputs.topology.nodes[0].name}"
-        reason = f"No pod runs without {node}, which is the only node. Add a node, or add --accept={ONLY_NODE}."
+    if is_asked and named_only_node(plan) and asks_for_convergence(plan.request):
+        node = f"Node/{named_only_node(plan)}"
+        reason = f"No pod runs without {node}, because no other node is up. Add a node, or add --accept={ONLY_NODE}."
         yield PropertyResult(
             name=CONVERGE, object_name=node, verdict=Verdict.REFUTED, reason=Counted(reason), code=ONLY_NODE
         )

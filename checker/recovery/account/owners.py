@@ -8,10 +8,11 @@ import attrs
 from clusterproof.checker.inputs.clusters.facts.other_owners import other_owners
 from clusterproof.checker.inputs.clusters.inputs import Inputs
 from clusterproof.checker.inputs.clusters.present.owners import listed_pods, own_and_other_pods
+from clusterproof.checker.recovery.capacity.losses import CountedEvent
 from clusterproof.checker.recovery.cells import cells_of
 from clusterproof.checker.recovery.plan import EventPlan
 from clusterproof.checker.recovery.questions import UNASKED_KINDS, asked_events, effects_of, why_no_rollout
-from clusterproof.checker.recovery.spared_nodes import has_one_node, names_the_only_loss
+from clusterproof.checker.recovery.spared_nodes import has_one_node, named_only_node
 from clusterproof.checker.results.account import AnsweredBy, Entry, Exemption
 from clusterproof.checker.results.cell import CellKey
 from clusterproof.data_classes import frozen
@@ -43,6 +44,18 @@ def _owner_of(pod: PodStatus) -> str:
     return str(Ref(kind, name, namespace))
 
 
+def _why_unplaced(workloads: set[str], counted: CountedEvent) -> str:
+    """Why a pod gets no node although it has no excuse, and lacks no capacity; empty if none does."""
+    for each in counted.losses:
+        if any(name in workloads and not adder for name, adder in each.held_back):
+            return f"its rules allow no other node for its pod on {each.loss.name}"
+        if workloads & each.unreplaced:
+            return f"its pod tolerates the loss of {each.loss.name}, and is not replaced"
+        if any(pods.name in workloads and not pods.pending for pods in each.removal.start.left):
+            return "one of its pods finds no place on these nodes even before the event"
+    return ""
+
+
 @frozen(eq=False)
 class _Owners:
     """Finds the answer of one entry at a time."""
@@ -56,7 +69,7 @@ class _Owners:
             return self._without_a_row(entry, {entry.about}, AnsweredBy.SELECTION)
         if kind in UNASKED_KINDS:
             return attrs.evolve(entry, answer=Exemption.BARE_POD if kind == "Pod" else Exemption.JOB)
-        if effects.loses_a_worker and has_one_node(self.plan) and not names_the_only_loss(self.plan):
+        if effects.loses_a_worker and has_one_node(self.plan) and not named_only_node(self.plan):
             return attrs.evolve(entry, answer=Exemption.ONLY_NODE)
         if (entry.about, entry.event) in self._cells:
             return attrs.evolve(entry, answer=AnsweredBy.VERDICT)
@@ -76,19 +89,19 @@ class _Owners:
     def _without_a_row(self, entry: Entry, names: set[str], otherwise: AnsweredBy | Exemption) -> Entry:
         """Every pod that an event moves must fit on the real nodes. names: the workloads that have these pods."""
         whole, effects = self.plan.whole, effects_of(entry.event)
+        counted = next((each for each in self.plan.counted if each.question.event == entry.event), None)
         is_placed = any(pod.node for name in names for pod in whole.dumped.of_workload.get(name, ()))
-        moves = is_placed and Ref.named(entry.about).kind not in (*UNASKED_KINDS, "DaemonSet")
+        # The count also places the pods of the nodes that --workers has removed.
+        moves = (is_placed or (counted and names & whole.dumped.of_workload.keys())) and Ref.named(
+            entry.about
+        ).kind not in (*UNASKED_KINDS, "DaemonSet")
         if not (moves and (effects.takes_a_worker or effects.loses_a_zone)) or has_one_node(self.plan):
             return attrs.evolve(entry, answer=otherwise)
-        counted = next((each for each in self.plan.counted if each.question.event == entry.event), None)
         if counted is None:
             return attrs.evolve(entry, why="nothing has counted whether its pods fit on the other nodes")
-        for each in counted.losses:
-            # The rules of a workload in the file of the nodes are its own mistake, which hinders no row.
-            if not all(map(whole.is_beside_nodes, names & each.held)):
-                return attrs.evolve(entry, why=f"its rules allow no other node for its pod on {each.loss.name}")
-            if otherwise is not AnsweredBy.SELECTION and names & each.unreplaced:
-                return attrs.evolve(entry, why=f"its pod tolerates the loss of {each.loss.name}, and is not replaced")
+        # The rules of an unselected workload are its own mistake, whereas all workloads share the capacity.
+        if otherwise is not AnsweredBy.SELECTION and (why := _why_unplaced(names, counted)):
+            return attrs.evolve(entry, why=why)
         if not effects.drains and any(entry.about in each.loss.waiting for each in counted.losses):
             return attrs.evolve(entry, answer=otherwise if otherwise is AnsweredBy.SELECTION else Exemption.MAY_WAIT)
         return attrs.evolve(entry, answer=AnsweredBy.CAPACITY)

@@ -29,6 +29,7 @@ from clusterproof.models.kubernetes.components.lost_zones import nodes_in_zone_o
 from clusterproof.models.kubernetes.decisions.node_lifecycle import zone_name
 from clusterproof.models.kubernetes.explain.catalogue.more_nodes import pool_name
 from clusterproof.models.kubernetes.state.names import NodeId
+from clusterproof.properties.excuses import is_meant_for
 
 MAX_BINDINGS = 1_500_000
 """The allowance of the orders that aim at single pods, for all nodes together, in pods times nodes."""
@@ -42,8 +43,8 @@ class CountedLoss:
     loss: Loss
     removal: Removal
     bad_orders: Sequence[Order]
-    held: frozenset[str]
-    """The workloads whose rules keep a pod from every other node, although the model has no excuse for them."""
+    held_back: frozenset[tuple[str, str]]
+    """The workloads whose rules keep a pod from every other node, each with the autoscaler that would help, if any."""
     lost_autoscalers: frozenset[str]
     """Those that have no pod left in an order in which some pod needs a node."""
 
@@ -57,6 +58,11 @@ class CountedLoss:
     def stranded(self) -> set[str]:
         """The workloads that some order leaves without room."""
         return {pod.pods.name for order in self.bad_orders for pod in order.without_room}
+
+    @property
+    def inexact(self) -> set[str]:
+        """Those of them that no simulation may move."""
+        return {pod.pods.name for order in self.bad_orders for pod in order.without_room if not pod.pods.is_exact}
 
     @property
     def surely_stranded(self) -> set[str]:
@@ -163,17 +169,23 @@ class _Counter:
             loss=loss,
             removal=removal,
             bad_orders=bad if loss.is_short else (),
-            held=frozenset(pod.pods.name for each in orders for pod in each.held if self._must_move(pod, removal)),
+            held_back=frozenset(self._held(removal, orders)),
             lost_autoscalers=frozenset(self._lost_autoscalers(removal, orders)),
         )
 
-    def _must_move(self, pod: MovingPod, removal: Removal) -> bool:
-        """Whether a pod that its rules hold back has to run elsewhere, and would get no new node either."""
-        if removal.event.drains:  # the node returns
-            return not pod.pods.allowed
-        has_rivals = bool(pod.pods.rivals) and not removal.event.loses_a_zone
-        gets_a_node = has_rivals and self.growth and any(self.growth.offers(pod.pods, removal.event, pod.pods.allowed))
-        return not (gets_a_node or removal.may_wait(pod.pods, pod.home))
+    def _held(self, removal: Removal, orders: Sequence[Order]) -> Iterator[tuple[str, str]]:
+        """Each workload that its rules hold back without an excuse, with who would add a node for it, if anybody."""
+        for order, pod in ((each, one) for each in orders for one in each.held):
+            pods, nodes = pod.pods, removal.start.load.scope.nodes
+            if removal.may_wait(pods, pod.home):
+                continue
+            if removal.event.drains and (pods.allowed or is_meant_for(pods.pod.spec, nodes[NodeId(pod.home)])):
+                continue  # the node returns
+            adders = set[str]()
+            if self.growth is not None and pods.rivals:
+                offers = self.growth.offers(pods, removal.event, pod.nodes)
+                adders = {each.pool.by for each in offers} - lost_autoscalers(self.growth, removal, order)
+            yield pods.name, min(adders, default="")
 
     def _lost_autoscalers(self, removal: Removal, orders: Sequence[Order]) -> Iterator[str]:
         for order in orders:

@@ -109,7 +109,9 @@ def _has_one_event(whole: WholeCluster, request: Request) -> bool:
     return is_covered and may_divide(request) and not request.group and request.choice(ROOM, OWN, SHARED) == OWN
 
 
-def summary_of(room: Room, whole: WholeCluster, questions: Sequence[Question]) -> RoomSummary:
+def summary_of(
+    room: Room, whole: WholeCluster, questions: Sequence[Question], counted: Sequence[CountedEvent]
+) -> RoomSummary:
     """What was counted."""
     load, topology = room.load, whole.inputs.topology
     workers, unhealthy = workers_of(topology.nodes), unhealthy_nodes(topology)
@@ -118,6 +120,10 @@ def summary_of(room: Room, whole: WholeCluster, questions: Sequence[Question]) -
     other_pods = (pods for name, pods in whole.dumped.of_workload.items() if not whole.has_row(name))
     loss = next((each for each in questions if each.effects.loses_a_worker), None)
     settled = {name: room.settle([name], loss) for name in others if loss}
+    held = (pair for each in counted if each.question == loss for one in each.losses for pair in one.held_back)
+    adders = {by for each in settled.values() for by in each.adders} | {
+        by for name, by in held if by and name in settled
+    }
     return RoomSummary(
         workers=len(workers),
         closed=tuple(n for n in workers if n in unhealthy or load.scope.nodes[n].unschedulable),
@@ -126,7 +132,7 @@ def summary_of(room: Room, whole: WholeCluster, questions: Sequence[Question]) -
         size=room.size if whole.sizes else "",
         has_placement=load.has_dump,
         others_without_room=tuple(name for name, each in settled.items() if name in each.lacking),
-        adders_for_others=tuple(sorted({by for each in settled.values() for by in each.adders})),
+        adders_for_others=tuple(sorted(adders)),
         margin=None if loss is None else _margin(room, own, loss),
     )
 

@@ -143,8 +143,6 @@ class _StepGroup:
     """The slots that the properties have read."""
     passed: set[tuple[object, StepInfo | None]] = Factory(set)
     """The projections of steps that satisfy all the properties."""
-    has_discarded_loop: bool = False
-    """Whether a loop breaks it, but does not count because it stalls a timer."""
     wants_step: bool = field(init=False)
 
     def __attrs_post_init__(self) -> None:

@@ -17,6 +17,7 @@ from clusterproof.models.kubernetes.decisions.tolerations import find_untolerate
 
 _WELL_KNOWN = re.compile(r"(karpenter\.[^/]+|([^/]+\.)?(kubernetes\.io|k8s\.aws|amazonaws\.com|aws\.com|azure\.com))/")
 """Karpenter and the cloud set such labels. A new node has any other label only if its NodePool names it."""
+_OPERATORS = ("In", "NotIn", "DoesNotExist", "Gt", "Lt")
 
 
 def limits_of(pool: WrittenObject) -> Iterator[tuple[str, int]]:
@@ -34,43 +35,48 @@ class NodeTemplate:
     """The taints and the labels of the new nodes of a pool. Those of its present nodes may differ."""
 
     taints: tuple[api.Taint, ...]
-    labels: Mapping[str, tuple[str, ...] | None]
-    """The possible values of each label that the pool names; None if they are not listed."""
+    requirements: tuple[api.Requirement, ...]
 
     @classmethod
     def of(cls, pool: WrittenObject) -> Self | None:
         """None for a Provisioner, and for a NodePool of which only a part is given."""
         if pool.value("spec.template") is None:
             return None
-        labels: dict[str, tuple[str, ...] | None] = {}
+        written = pool.value("spec.template.metadata.labels")
+        labels = {**(written if isinstance(written, dict) else {}), "karpenter.sh/nodepool": pool.metadata.name}
+        requirements = [*_having(labels)]
         for each in _items(pool, "requirements"):
-            is_listed = each.get("operator") == "In" and isinstance(each.get("values"), list)
-            labels[str(each.get("key"))] = tuple(map(str, each["values"])) if is_listed else None
-        if isinstance(written := pool.value("spec.template.metadata.labels"), dict):
-            labels |= {key: (str(value),) for key, value in written.items()}
+            operator: Any = each["operator"] if each.get("operator") in _OPERATORS else "Exists"
+            values = tuple(map(str, each["values"])) if isinstance(each.get("values"), list) else ()
+            requirements.append(api.Requirement(key=str(each.get("key")), operator=operator, values=values))
         taints = (
             api.Taint(key=str(each.get("key")), value=str(each.get("value") or ""), effect=each["effect"])
             for each in _items(pool, "taints")
             if each.get("effect") in ("NoSchedule", "NoExecute")
         )
-        own = {"karpenter.sh/nodepool": (pool.metadata.name,), HOSTNAME: ("",)}
-        return cls(taints=tuple(taints), labels={**labels, **own})
+        return cls(taints=tuple(taints), requirements=tuple(requirements))
+
+    def allows(self, labels: api.Labels) -> bool:
+        """Whether a new node may have these labels, among others."""
+        return all(requirement_matches(each, labels) for each in self.requirements if each.key in labels)
 
     def may_suit(self, pod: api.PodSpec) -> bool:
         """Whether some machine of the pool may pass the rules of a pod about nodes."""
         if find_untolerated_taint(self.taints, pod.tolerations):
             return False
-        selected = [
-            api.Requirement(key=key, operator="In", values=(value,)) for key, value in pod.node_selector.items()
-        ]
         terms = pod.required_node_affinity or (api.NodeSelectorTerm(),)
-        return any(all(map(self._may_meet, (*selected, *each.match_expressions))) for each in terms)
+        return any(all(map(self._may_meet, (*_having(pod.node_selector), *each.match_expressions))) for each in terms)
 
     def _may_meet(self, wanted: api.Requirement) -> bool:
-        if wanted.key not in self.labels:
-            return bool(_WELL_KNOWN.match(wanted.key)) or requirement_matches(wanted, {})
-        values = self.labels[wanted.key]
-        return values is None or any(requirement_matches(wanted, {wanted.key: each}) for each in values)
+        own = [each for each in self.requirements if each.key == wanted.key]
+        if wanted.key == HOSTNAME or not (own or _WELL_KNOWN.match(wanted.key)):
+            return requirement_matches(wanted, {HOSTNAME: ""})
+        listed = [{wanted.key: value} for each in (wanted, *own) if each.operator == "In" for value in each.values]
+        return not listed or any(self.allows(each) and requirement_matches(wanted, each) for each in listed)
+
+
+def _having(labels: Mapping[str, object]) -> Iterator[api.Requirement]:
+    return (api.Requirement(key=key, operator="In", values=(str(value),)) for key, value in labels.items())
 
 
 def _items(pool: WrittenObject, field: str) -> list[dict[str, Any]]:

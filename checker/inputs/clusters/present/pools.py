@@ -133,8 +133,9 @@ def _of_karpenter(
         pool, nodes = described.get(name), pools.get(name, ())
         is_static = pool is not None and pool.value("spec.replicas") is not None  # it ignores pending pods
         if not is_static and name not in status.unready_node_pools:
-            maximums, own = _maximums(limits_of(pool) if pool else (), nodes, status), tuple(e.name for e in nodes)
+            maximums = _maximums(limits_of(pool) if pool else (), nodes, status)
             template = NodeTemplate.of(pool) if pool else None
+            own = tuple(each.name for each in nodes if template is None or template.allows(each.labels))
             yield GrowingPool(name=name, by=KARPENTER, nodes=own, maximums=maximums, run_by=run_by, template=template)
 
 
