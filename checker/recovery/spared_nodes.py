@@ -22,7 +22,8 @@ def named_only_node(plan: EventPlan) -> str:
     """The only node that is up, if the user asks for its loss by name, and not just for all events; else empty."""
     whole = plan.whole
     up = [each.name for each in whole.inputs.topology.nodes if each.name not in whole.present.dead_nodes]
-    is_named = bool(whole.request.nodes or whole.request.cluster) and WORKER_LOST in map(dashed, plan.request.events)
+    is_given = whole.request.nodes or whole.request.cluster or "workers" in whole.request.settings
+    is_named = is_given and WORKER_LOST in map(dashed, plan.request.events)
     return up[0] if is_named and len(up) == 1 else ""
 
 

@@ -397,11 +397,14 @@ CODES: Mapping[str, Code] = {each.name: each for each in _CODES}
 
 UNKNOWN_CAUSE = "unknown-cause"
 UNANSWERED, ONLY_NODE = "unanswered", "only-node"
-"""Only a check of events has these: for an open entry of its account, and for the loss of the only node."""
+CODES_OF_CHECKS = {
+    UNANSWERED: "No verdict, count or exemption covers an object of the input. Its reason says what is missing.",
+    ONLY_NODE: "You have named the event worker-lost, and the cluster has no other node that is up.",
+}
+"""The codes that no drill has, each with its explanation."""
 ACCEPTABLE = (
     *(each.name for each in _CODES if each.title and each.name != UNKNOWN_CAUSE),
     "no-prestop",
-    UNANSWERED,
-    ONLY_NODE,
+    *CODES_OF_CHECKS,
 )
 """The codes by which users can accept findings. The others name no cause in the manifests."""

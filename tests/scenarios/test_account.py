@@ -4,7 +4,7 @@ from __future__ import annotations
 
 import attrs
 import pytest
-from support.harness.commands import run_on
+from support.harness.commands import run_command, run_on
 from support.kubernetes import dumps
 from support.kubernetes.builder import (
     apart,
@@ -112,6 +112,8 @@ def test_the_only_node_is_exempt_under_all():
     named, exempt = (run_on(each, sized("web", 100), nodes=workers(4000)) for each in (LOST, "check --event=all"))
 
     assert (named.code, named.data["findings"][0]["codes"]) == (1, ["only-node"])
+    assert run_on(f"{LOST} --workers=1", sized("web", 100)).code == 1
+    assert run_command("check", "--explain=only-node").out.startswith("only-node: ")
     assert (exempt.code, {each["answer"] for each in exempt.data["account"]}) == (0, {"verdict", "only-node"})
 
 

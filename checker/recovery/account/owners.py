@@ -82,7 +82,7 @@ class _Owners:
         names = {*self._stand_ins.get(entry.about, ())}
         if not any(self.plan.whole.is_asked_about(each) for each in pods):
             return self._without_a_row(entry, names, AnsweredBy.SELECTION)
-        if not any(each.runs_permanently for each in pods):
+        if pods[0].workload[0] == "Job":
             return attrs.evolve(entry, answer=Exemption.JOB)
         return self._without_a_row(entry, names, Exemption.UNKNOWN_OWNER)
 
