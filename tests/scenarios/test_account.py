@@ -19,7 +19,7 @@ from support.kubernetes.builder import (
     with_metadata,
 )
 from support.kubernetes.checked_dumps import stored
-from support.kubernetes.tight_clusters import limits_of, operated, running, sized, workers
+from support.kubernetes.tight_clusters import limits_of, not_ready, operated, running, sized, workers
 
 from clusterproof.checker.recovery import planning
 from clusterproof.checker.results.account import Exemption
@@ -157,3 +157,19 @@ def test_the_manual_has_each_exemption(checkout):
     page = (checkout.root / "docs/events.md").read_text()
 
     assert all(f"| `{each.name.lower().replace('_', '-')}` |" in page for each in Exemption)
+
+
+def test_running_pods_do_not_answer_for_fewer_replicas():
+    """The budget blocks once the manifest is applied."""
+    dump = [*workers(4000, 4000), *running("web", 100, "n1", "n2", "n2")]
+
+    assert [run_on(UPGRADE, sized("web", 100, n), budget(minAvailable=1), nodes=dump).code for n in (1, 2)] == [3, 0]
+
+
+def test_an_unselected_pod_on_a_dead_node_needs_no_answer():
+    """No event moves it."""
+    *up, down = workers(4000, 4000, 4000)
+
+    ran = run_on(LOST, sized("web", 100), nodes=[*up, not_ready(down), *running("db", 100, "n3")])
+
+    assert answers(ran)["db"] == "selection"

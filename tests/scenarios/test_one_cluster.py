@@ -29,6 +29,7 @@ pytestmark = [pytest.mark.slow, pytest.mark.usefixtures("in_empty_folder")]
 
 LOST, UPGRADE = "check --event=worker-lost", "check --event=upgrade"
 DRAIN = "check --property=drain-is-not-blocked --fault=crash-container=0 --fault=stop-control-plane=0 --drain"
+CONVERGES = "check --property=replicas-converge --fault=crash-container=0 --fault=stop-control-plane=0"
 TWO, WEB = workers(4000, 4000), sized("web", 100)
 LARGE = running("web", 3000, "n1", "n2")
 KARPENTER = {"karpenter.sh/nodepool": "main"}
@@ -115,9 +116,8 @@ NEIGHBOURS = {
 def test_a_check_without_events_meets_the_neighbours(name):
     """Other pods do more than take capacity, and some can be preempted."""
     web, others, code = NEIGHBOURS[name]
-    words = "check --property=replicas-converge --fault=crash-container=0 --fault=stop-control-plane=0"
 
-    assert run_on(words, web, nodes=[*TWO, *others]).code == code
+    assert run_on(CONVERGES, web, nodes=[*TWO, *others]).code == code
 
 
 def test_running_pods_hide_no_flaw_of_a_change():
@@ -181,6 +181,7 @@ POOLS = {
     ),
     "at its limit": ([node_pool(cpu="8")], 1),
     "room for a smaller machine": ([node_pool(cpu="11")], 3),
+    "the same without GPUs": ([node_pool(cpu="11", **{"nvidia.com/gpu": "0"})], 3),
     "a second pool": ([node_pool(cpu="8"), node_pool("spare")], 3),
     "its own pod fits": (running("karpenter", 1000, "n1"), 0),
     "its own pod is lost": ([*running("karpenter", 1000, "n1"), *running("api", 500, "n2")], 1),
@@ -212,3 +213,31 @@ def test_a_provider_may_add_no_node():
     objects = *running("web", 1500, "n1", "n1"), *running("api", 3000, "n2"), budget()
 
     assert [run_on(f"{UPGRADE} {option}", *nodes, *objects).code for option, nodes in asked] == [0, 1, 1]
+
+
+@pytest.mark.parametrize("option", ["", "--set=model=0.7"])
+def test_no_model_proves_a_crashing_workload(option):
+    """An older reading still compares the health of the pods."""
+    assert run_on(f"{CONVERGES} {option}", *TWO, *CRASHING).code == 3
+
+
+def test_a_check_without_events_has_the_asked_size():
+    """The two running pods do not hide that one pod holds the drain."""
+    dump = [*TWO, *pods_of(WEB, "n1", "n2")]
+    words = [f"{DRAIN}=n1 --set=deployment/web.replicas={n}" for n in (1, 2)]
+
+    assert [run_on(each, WEB, budget(minAvailable=1), nodes=dump).code for each in words] == [1, 0]
+
+
+def test_two_lost_servers_prove_nothing():
+    """The model keeps the quorum."""
+    nodes = labelled(workers(4000, 4000, 4000), K3S)
+
+    assert [run_on(f"{CONVERGES} --fault=crash-node={n}", WEB, nodes=nodes).code for n in (1, 2)] == [0, 3]
+
+
+def test_another_machine_may_take_a_pod_without_a_row():
+    """No cell shows that doubt, so it has a verdict of its own."""
+    pods = *running("web", 0, "n1"), *operated("broker", 3000, "n1", "n2")
+
+    assert run_on(LOST, *labelled(TWO, KARPENTER), *pods, node_pool(cpu="11")).code == 3

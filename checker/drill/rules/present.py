@@ -330,9 +330,8 @@ def other_namespaces(facts: Facts) -> Iterator[Note]:
 def other_workloads(facts: Facts) -> Iterator[Note]:
     """They may take the free capacity first, or block a drain."""
     beside_nodes = facts.manifests.selection.beside_nodes
-    if beside_nodes and any(
-        Ref("Pod", e.name, e.namespace) in beside_nodes for e in pods_without_workload(facts.manifests)
-    ):
+    pods = pods_without_workload(facts.manifests) if beside_nodes else ()
+    if any(Ref("Pod", each.name, each.namespace) in beside_nodes for each in pods):
         yield Note(objects=WHOLE_CLUSTER)
 
 

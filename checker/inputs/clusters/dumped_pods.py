@@ -129,10 +129,12 @@ def _may_shrink(workload: Workload, pods: Sequence[PodStatus], manifests: api.Ma
     return any(own < running[e.name].requests.get(name, 0) for e in containers for name, own in e.requests.items())
 
 
-def with_successors(manifests: api.Manifests, present: Present, release: Release) -> api.Manifests:
+def with_successors(
+    manifests: api.Manifests, present: Present, release: Release, *, keeps_replicas: bool = False
+) -> api.Manifests:
     """The manifests whose workloads have as many pods as in the dump, and make the successors of these pods.
 
-    Whatever has scaled a workload may do so again.
+    Whatever has scaled a workload may do so again. keeps_replicas: whether the written number counts instead.
     """
     admitted = {full_name(each): template_of(each).spec for each in workloads_of(with_admitted_pods(manifests))}
     classes = {each.metadata.name for each in manifests.priority_classes}
@@ -150,7 +152,8 @@ def with_successors(manifests: api.Manifests, present: Present, release: Release
             spec = successor.with_priority(spec)
         spec = attrs.evolve(spec, overhead=successor.at_real_size(sized).overhead)
         workload = with_template(workload, attrs.evolve(template, spec=spec))
-        if isinstance(workload, api.DaemonSet | api.Pod) or identity_of(workload) in manifests.status.workloads:
+        has_its_size = keeps_replicas or identity_of(workload) in manifests.status.workloads
+        if has_its_size or isinstance(workload, api.DaemonSet | api.Pod):
             return workload
         # A manifest may differ from the real size. A rollout in progress has further pods, but not of one revision.
         revisions = Counter(each.revision for each in real.pods if each.is_active)

@@ -98,14 +98,15 @@ class RunningCluster:
             return self._for_a_search(self.selected())
         (whole, *later), neighbours = self.read.applied, self._neighbours()
         stand_ins = [each for each in self.dumped.lasting if Ref.to(each.workload) in neighbours]
-        first = self._with_successors(with_stand_ins(selected_part(whole, neighbours), stand_ins))
+        written = with_stand_ins(selected_part(whole, neighbours), stand_ins), *later
+        first, *later = (with_successors(each, self._own, self.release, keeps_replicas=True) for each in written)
         own = names_in([first, *later])
         moving = (pod for name, pods in self.dumped.of_workload.items() if name not in own for pod in pods)
         fixed = [*self.dumped.staying, *(each for each in moving if each.workload[0] != "Job")]
         specs = [template_of(each).spec for each in workloads_of(with_admitted_pods(first))]
         lowest = min((-inf if each.preemption_policy == NEVER else each.priority for each in specs), default=0)
         topology = with_dumped_state(self.read.topology, [each for each in fixed if each.priority >= lowest])
-        applied = tuple(with_quotas_beside(each, fixed) for each in (first, *map(self._with_successors, later)))
+        applied = tuple(with_quotas_beside(each, fixed) for each in (first, *later))
         return self._for_a_search(attrs.evolve(self.read, applied=applied, topology=topology, with_unselected=whole))
 
     def _neighbours(self) -> set[Ref]:

@@ -1,11 +1,12 @@
 """The entries for the given objects that can stop an eviction or a new pod."""
 
-from collections.abc import Iterator
+from collections.abc import Iterator, Sequence
 from functools import cached_property
 
 import attrs
 
 from clusterproof.checker.inputs.clusters.comparison.blind_spots import BUDGET, OBSTACLES
+from clusterproof.checker.inputs.clusters.facts.scalers import scalers, written_replicas
 from clusterproof.checker.inputs.clusters.inputs import Inputs
 from clusterproof.checker.inputs.clusters.selecting import covered_by_budgets
 from clusterproof.checker.inputs.clusters.whole import WholeCluster
@@ -18,10 +19,11 @@ from clusterproof.models.kubernetes.api.admission import ResourceQuota
 from clusterproof.models.kubernetes.api.manifests import is_workload
 from clusterproof.models.kubernetes.api.refs import Ref
 from clusterproof.models.kubernetes.components.effects import Effects
+from clusterproof.models.kubernetes.decisions.disruption import get_expected_pod_count
 from clusterproof.models.kubernetes.decisions.resource_quota import pod_compute_usage
 from clusterproof.models.kubernetes.manifests.kinds import CLUSTER_SCOPED
 from clusterproof.models.kubernetes.setup.constants.admitted_pods import with_admitted_pods
-from clusterproof.models.kubernetes.setup.workloads import Workload, replicas_of, template_of, workloads_of
+from clusterproof.models.kubernetes.setup.workloads import Workload, full_name, replicas_of, template_of, workloads_of
 from clusterproof.wording import some_of
 
 
@@ -55,7 +57,7 @@ class _Hindrances:
         if isinstance(read, api.PodDisruptionBudget):
             return self._of_budget(entry, read)
         may_hold_drains = ref.kind == BUDGET and ref in self.manifests.selection.beside_nodes
-        if not (ref.kind in CLUSTER_SCOPED or ref.namespace in self._rows or may_hold_drains):
+        if not (ref.kind in CLUSTER_SCOPED or ref.namespace in self._namespaces or may_hold_drains):
             return attrs.evolve(
                 entry, answer=Exemption.IDLE if ref in self.manifests.selection else AnsweredBy.SELECTION
             )
@@ -69,6 +71,9 @@ class _Hindrances:
     def _of_budget(self, entry: Entry, budget: api.PodDisruptionBudget) -> Entry:
         status, ref = self.whole.present.status, Ref.to(budget)
         owners = self._covered[ref]
+        if self._blocks_after_shrinking(budget, owners):
+            why = "it allows no eviction with the replicas in the manifests, which are fewer than run now"
+            return attrs.evolve(entry, why=why)
         has_status = (ref.namespace, ref.name) in status.budgets
         if has_status or any(self.whole.has_row(each) or Ref.named(each).kind == "Pod" for each in owners):
             return attrs.evolve(entry, answer=AnsweredBy.VERDICT)
@@ -78,6 +83,13 @@ class _Hindrances:
         if parts and (budget.max_unavailable in (0, "0%") or budget.min_available == "100%"):
             return attrs.evolve(entry, why=f"it allows no eviction, and may select the pods of {some_of(parts)}")
         return attrs.evolve(entry, answer=Exemption.IDLE)
+
+    def _blocks_after_shrinking(self, budget: api.PodDisruptionBudget, owners: Sequence[str]) -> bool:
+        """The searches give a workload as many pods as run now, even if its manifest asks for fewer."""
+        searched = sum(self._searched_sizes.get(name, 0) for name in owners)
+        written = sum(self._written_sizes.get(name, self._searched_sizes.get(name, 0)) for name in owners)
+        _, needed = get_expected_pod_count(budget.min_available, budget.max_unavailable, written, written)
+        return 0 < written < searched and needed >= written
 
     def _filled_by_unknown_pods(self, quota: ResourceQuota, event: Effects) -> str:
         """The key by which a quota may refuse a new pod, although it would not in the model; empty if there is none."""
@@ -99,11 +111,21 @@ class _Hindrances:
         return covered_by_budgets(self.manifests)
 
     @cached_property
+    def _searched_sizes(self) -> dict[str, int]:
+        return {full_name(each): replicas_of(each) or 0 for each in workloads_of(self.whole.described.applied[0])}
+
+    @cached_property
+    def _written_sizes(self) -> dict[str, int]:
+        """Those of the rows that no autoscaler changes."""
+        scaled, written = scalers(self.manifests), written_replicas(self.manifests)
+        return {name: size for name, size in written.items() if name not in scaled and self.whole.has_row(name)}
+
+    @cached_property
     def _admitted(self) -> list[Workload]:
         return [*workloads_of(with_admitted_pods(self.manifests))]
 
     @cached_property
-    def _rows(self) -> set[str]:
+    def _namespaces(self) -> set[str]:
         """The namespaces that have a row."""
         return {
             Ref.named(each).namespace for each in self.whole.names if is_workload(each) and self.whole.has_row(each)

@@ -90,11 +90,11 @@ class _Owners:
         """Every pod that an event moves must fit on the real nodes. names: the workloads that have these pods."""
         whole, effects = self.plan.whole, effects_of(entry.event)
         counted = next((each for each in self.plan.counted if each.question.event == entry.event), None)
-        is_placed = any(pod.node for name in names for pod in whole.dumped.of_workload.get(name, ()))
+        homes = (pod.node for name in names for pod in whole.dumped.of_workload.get(name, ()))
+        is_placed = any(each and each not in whole.present.dead_nodes for each in homes)
         # The count also places the pods of the nodes that --workers has removed.
-        moves = (is_placed or (counted and names & whole.dumped.of_workload.keys())) and Ref.named(
-            entry.about
-        ).kind not in (*UNASKED_KINDS, "DaemonSet")
+        is_counted = counted is not None and any(name in whole.dumped.of_workload for name in names)
+        moves = (is_placed or is_counted) and Ref.named(entry.about).kind not in (*UNASKED_KINDS, "DaemonSet")
         if not (moves and (effects.takes_a_worker or effects.loses_a_zone)) or has_one_node(self.plan):
             return attrs.evolve(entry, answer=otherwise)
         if counted is None:

@@ -71,7 +71,7 @@ class Growth:
             if pods is None or pods.pending or pods.is_daemon_set:
                 return False
             suitable = (room for pool, room in zip(pools, left, strict=True) if self._may_suit(pool, pods))
-            room = next((e for e in suitable if all(e[name] >= pods.requests.get(name, 1) for name in e)), None)
+            room = next((each for each in suitable if _has_room_for_a_machine(each, pods)), None)
             if room is None:
                 return False
             take(room, pods.requests)
@@ -169,3 +169,8 @@ class Growth:
         # Its constants do not say whether it names its nodes, or their zone.
         name = next(v for v, each in self.load.scope.volumes.items() if each is volume)
         return volume.reach != "node" and can_use_volume(new, self.volumes[name.removeprefix("PersistentVolume/")])
+
+
+def _has_room_for_a_machine(left: Mapping[str, int], pods: Pods) -> bool:
+    """Every machine has some of each resource, except of an extended one, whose name has a slash."""
+    return all(amount >= pods.requests.get(name, 0 if "/" in name else 1) for name, amount in left.items())

@@ -53,7 +53,7 @@ def idle_autoscalers(manifests: api.Manifests) -> Iterator[tuple[HorizontalPodAu
 
 def scalers(manifests: api.Manifests) -> dict[str, Scaler]:
     """The scaler of each scaled workload, by the full name of the workload."""
-    found, written_replicas = {}, _written_replicas(manifests)
+    found, written = {}, written_replicas(manifests)
     idle = {id(autoscaler) for autoscaler, _ in idle_autoscalers(manifests)}
     for each in manifests.autoscalers:
         shrinks = id(each) not in idle and (each.behavior is None or each.behavior.down.select_policy != "Disabled")
@@ -62,7 +62,7 @@ def scalers(manifests: api.Manifests) -> dict[str, Scaler]:
     found |= {name: _scaler_of_keda(each) for name, each in scaled_objects(manifests).items()}
     sizes = {f"{kind}/{qualified(space, name)}": size for (kind, space, name), size in manifests.status.sizes.items()}
     return {
-        name: attrs.evolve(each, size=sizes.get(name, 0), reset_to=written_replicas.get(name))
+        name: attrs.evolve(each, size=sizes.get(name, 0), reset_to=written.get(name))
         for name, each in found.items()
         if name.partition("/")[0] not in _NOT_SCALABLE
     }
@@ -151,7 +151,7 @@ def _too_large(scaler: Scaler, namespace: str, manifests: api.Manifests) -> Mani
     return too_many_replicas(written.place(field), field, scaler.min_replicas)
 
 
-def _written_replicas(manifests: api.Manifests) -> dict[str, int]:
+def written_replicas(manifests: api.Manifests) -> dict[str, int]:
     """The replicas that manifests give. Those of a dump are left out, because the autoscaler has set them."""
     stored = {each.source for each in manifests.written if each.is_stored}
     scalable: tuple[api.Deployment | api.StatefulSet, ...] = (*manifests.deployments, *manifests.stateful_sets)
