@@ -79,7 +79,7 @@ def test_a_drawn_dump_fails_in_each_form(seed):
 
 @pytest.mark.parametrize("seed", seeds(20))
 def test_the_drill_also_fails_on_servers(seed):
-    """The drill loses the servers that `check` loses. Beside a dead one, the control plane may need the others."""
+    """The drill loses the servers that `check` loses, unless one is dead already."""
     losses = (each for each in drawn_dumps(seed) if each.event == "worker-lost" and "unreachable" not in str(each))
     failing = next(Failing(each, ran) for each in losses if (ran := drilled(each)).code == 1)
 

@@ -10,7 +10,7 @@ from pathlib import Path
 
 import pytest
 import yaml
-from differential.excused_clusters import EXCUSED
+from differential.excused_clusters import EXCUSED, OTHER_FORMS
 from differential.intended import INTENDED, Results
 from repo.test_diagnostics_reference import ENTRIES, objects_of
 from support.harness.commands import run_command
@@ -79,4 +79,4 @@ def test_the_commands_agree(code: str, tmp_path: Path) -> None:
 
 def test_each_intended_difference_has_its_example() -> None:
     """So a difference that is gone leaves the table."""
-    assert {each.example for each in INTENDED} <= {*MANIFESTS, *EXCUSED}
+    assert {each.example for each in INTENDED} <= {*MANIFESTS, *EXCUSED, *OTHER_FORMS}

@@ -193,7 +193,8 @@ def test_no_search_reads_what_the_key_leaves_out(checkout: Checkout) -> None:
     beside_searches = {"excused.described", "spared_nodes.facts"}  # for lines of the report, and no cell
     beside_searches |= {"broken_now.described", "broken_now.facts"}  # `--from` compares what is broken now
     beside_searches |= {"drains.facts"}  # unknown parts, which only add a limit to a cell that has passed
-    beside_searches |= {"owners.described", "hindrances.facts", "hindrances.written"}  # the account has no cells
+    # The account has no cells.
+    beside_searches |= {"owners.described", "hindrances.described", "hindrances.facts", "hindrances.written"}
     assert found == in_the_key | beside_searches
 
 

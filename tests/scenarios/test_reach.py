@@ -153,11 +153,12 @@ def test_only_cells_that_depend_on_it_have_a_limit(tmp_path, objects, options, l
 
 
 @pytest.mark.slow
-@pytest.mark.parametrize(("target", "code"), [("shop", 0), ("office", 1)])
-def test_only_a_release_into_its_namespace_excuses_a_dead_service(tmp_path, target, code):
-    """The release is a part of a folder, and its chart is not downloaded."""
+@pytest.mark.parametrize(("target", "is_named", "code"), [("shop", True, 0), ("office", True, 1), ("shop", False, 1)])
+def test_only_a_release_into_its_namespace_excuses_a_dead_service(tmp_path, target, is_named, code):
+    """The selector has to name the release, whose chart is not downloaded."""
+    app = release()["metadata"]["name"] if is_named else "wbe"
     charts = thing("HelmRepository", "charts", "source.toolkit.fluxcd.io/v1", spec={"url": "https://example.org"})
-    dead = inside("shop", workload(), service(selector={"app": "wbe"}), workload("cart"))
+    dead = inside("shop", workload(), service(selector={"app": app}), workload("cart"))
     (tmp_path / "all.yaml").write_text(as_text(*dead, *inside("flux-system", charts, release(targetNamespace=target))))
 
     ran = run_command("check", "-f", str(tmp_path), "--event=container-crash", "--cores=1")
