@@ -15,11 +15,14 @@ def explain_codes(codes: Sequence[str]) -> int:
     """Print the entries, and return the exit code. Raises UsageError."""
     from clusterproof.checker.drill.reference.entries import entries  # loads the model
 
-    width = Terminal.of(sys.stdout).width
-    known = {code: entry.text(width) for code, entry in entries().items()}
-    known |= {code: fill(f"{code}: {text}", width, break_on_hyphens=False) for code, text in CODES_OF_CHECKS.items()}
-    for code in codes:
+    width, known = Terminal.of(sys.stdout).width, entries()
+
+    def text_of(code: str) -> str:
+        if code in CODES_OF_CHECKS:
+            return fill(f"{code}: {CODES_OF_CHECKS[code]}", width, break_on_hyphens=False)
         if code not in known:
-            raise unknown("code", code, known, "--explain")
-    print("\n\n".join(known[code] for code in codes))
+            raise unknown("code", code, [*known, *CODES_OF_CHECKS], "--explain")
+        return known[code].text(width)
+
+    print("\n\n".join(map(text_of, codes)))
     return 0

@@ -48,7 +48,7 @@ def test_strict_fails_only_if_a_node_is_needed() -> None:
 
 
 def test_a_new_node_must_take_the_pod() -> None:
-    """The pod may select another pool, or be need a larger machine beside a DaemonSet."""
+    """The pod may select another pool, or need a larger machine beside a DaemonSet."""
     workers = [*nodes(2, "fixed"), *pool(KARPENTER, 1)]
     agent = asking("agent", 1, kind="DaemonSet", pod={"nodeSelector": KARPENTER})
 

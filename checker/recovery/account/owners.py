@@ -1,6 +1,6 @@
 """The entries for the owners of pods."""
 
-from collections.abc import Iterator, Sequence
+from collections.abc import Collection, Iterator, Sequence
 from functools import cached_property
 
 import attrs
@@ -17,6 +17,7 @@ from clusterproof.checker.results.account import AnsweredBy, Entry, Exemption
 from clusterproof.checker.results.cell import CellKey
 from clusterproof.data_classes import frozen
 from clusterproof.groups import grouped
+from clusterproof.models.kubernetes.api import Manifests
 from clusterproof.models.kubernetes.api.manifests import WORKLOAD_KINDS
 from clusterproof.models.kubernetes.api.refs import Ref
 from clusterproof.models.kubernetes.api.status import PodStatus
@@ -28,20 +29,21 @@ def owner_entries(plan: EventPlan, inputs: Inputs) -> Iterator[Entry]:
     manifests, owners = inputs.applied[0], _Owners(plan)
     read = {str(Ref.to(each)) for each in manifests.of_kinds(*WORKLOAD_KINDS)}
     _, others = own_and_other_pods(manifests, listed_pods(manifests, inputs.topology))
-    running = grouped((_owner_of(each), each) for each in others if each.is_active and not each.is_mirror)
+    running = grouped((str(each.workload_ref), each) for each in others if each.is_active and not each.is_mirror)
+    unknown = [*_unknown_objects(manifests, running)]
     for event in asked_events(plan.request):
         yield from (owners.of_workload(Entry(name, event.name)) for name in sorted(read))
         yield from (owners.of_pods(Entry(name, event.name), own) for name, own in running.items() if name not in read)
-        for other, has_pods in other_owners(manifests):
-            if str(Ref.to(other)) not in running:
-                exemption = Exemption.UNKNOWN_OWNER if has_pods else Exemption.UNKNOWN_KIND
-                answer = exemption if Ref.to(other) in manifests.selection else AnsweredBy.SELECTION
-                yield Entry(str(Ref.to(other)), event.name, answer)
+        yield from (Entry(name, event.name, answer) for name, answer in unknown)
 
 
-def _owner_of(pod: PodStatus) -> str:
-    kind, namespace, name = pod.workload
-    return str(Ref(kind, name, namespace))
+def _unknown_objects(manifests: Manifests, running: Collection[str]) -> Iterator[tuple[str, AnsweredBy | Exemption]]:
+    """The objects that may own pods of which none is listed, each with its answer for all events."""
+    for other, has_pods in other_owners(manifests):
+        ref = Ref.to(other)
+        if str(ref) not in running:
+            exemption = Exemption.UNKNOWN_OWNER if has_pods else Exemption.UNKNOWN_KIND
+            yield str(ref), exemption if ref in manifests.selection else AnsweredBy.SELECTION
 
 
 def _why_unplaced(workloads: set[str], counted: CountedEvent) -> str:

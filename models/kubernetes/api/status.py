@@ -12,6 +12,7 @@ from clusterproof.models.kubernetes.api.inventory import Inventory
 from clusterproof.models.kubernetes.api.jobs import PodFailurePolicyRule
 from clusterproof.models.kubernetes.api.metadata import Labels, Source
 from clusterproof.models.kubernetes.api.pods import ContainerPort, PodSpec
+from clusterproof.models.kubernetes.api.refs import Ref
 from clusterproof.models.kubernetes.api.scheduling import Taint, Toleration
 
 Identity = tuple[str, str, str]
@@ -90,6 +91,12 @@ class PodStatus:
     def has_ended(self) -> bool:
         """Whether its containers will not run again."""
         return self.phase in ("Succeeded", "Failed")
+
+    @property
+    def workload_ref(self) -> Ref:
+        """The reference to its workload."""
+        kind, namespace, name = self.workload
+        return Ref(kind, name, namespace)
 
     @property
     def is_active(self) -> bool:

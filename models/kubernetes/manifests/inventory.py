@@ -13,11 +13,11 @@ from clusterproof.models.kubernetes.api.inventory import EVERYWHERE, Inventory
 from clusterproof.models.kubernetes.api.omissions import Omission, Reason
 from clusterproof.models.kubernetes.api.status import Identity
 from clusterproof.models.kubernetes.api.written import ObjectKey
-from clusterproof.models.kubernetes.api.yaml_nodes import MapNode
 from clusterproof.models.kubernetes.manifests.errors import ManifestError, one_line, quoted
 from clusterproof.models.kubernetes.manifests.kinds import CLUSTER_SCOPED
+from clusterproof.models.kubernetes.manifests.namesakes import is_from_a_cluster
 from clusterproof.models.kubernetes.manifests.resources import Resource
-from clusterproof.models.kubernetes.manifests.stored import MADE_IN_EACH_NAMESPACE, STATUS_ONLY, is_stored
+from clusterproof.models.kubernetes.manifests.stored import MADE_IN_EACH_NAMESPACE, STATUS_ONLY
 
 GROUP, KIND = "clusterproof", "Inventory"
 VERSION = f"{GROUP}/v1"
@@ -142,7 +142,7 @@ def read_inventory(resources: Mapping[ObjectKey, Resource], listings: Sequence[L
     resources: the objects whose status counts.
     listings: those of all saved dumps among the files.
     """
-    dumps = {each.file for each in resources.values() if isinstance(each.node, MapNode) and is_stored(each.node)}
+    dumps = {each.file for each in resources.values() if is_from_a_cluster(each)}
     objects = {
         ("Secret" if kind == SERVED_CERTIFICATE else kind, _scope(kind, namespace), name): each
         for (group, kind, namespace, name), each in resources.items()

@@ -51,8 +51,7 @@ class StandIn:
     @property
     def owner(self) -> Ref:
         """The real owner of its pods."""
-        kind, namespace, name = self.pods[0].workload
-        return Ref(kind, name, namespace)
+        return self.pods[0].workload_ref
 
     @property
     def has_unknown_claims(self) -> bool:
