@@ -11,7 +11,7 @@ SECONDS = 900
 LOAD = "import sys; from clusterproof.models.kubernetes.manifests import load_manifests; load_manifests(sys.argv[1:])"
 CHECK = "import sys; from clusterproof.checker.cli import main; sys.exit(main(sys.argv[1:]))"
 END_AT_THE_ANSWER = (
-    "import os; from clusterproof.checker.reports.progress import ProgressLine; "
+    "import os; from clusterproof.checker.reports.terminal.progress import ProgressLine; "
     "ProgressLine.capacity = lambda _, found: (print(found.worst.fit.value, flush=True), os._exit(0)); "
 )
 

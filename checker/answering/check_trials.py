@@ -14,7 +14,7 @@ from clusterproof.checker.answering.checking import check_subject
 from clusterproof.checker.check.complete import with_audit
 from clusterproof.checker.inputs.targets.subject import Subject
 from clusterproof.checker.interrupts import immediate_interrupts, was_interrupted
-from clusterproof.checker.reports.progress import ProgressLine
+from clusterproof.checker.reports.terminal.progress import ProgressLine
 from clusterproof.checker.results.cell import CellKey
 from clusterproof.checker.results.result import CheckResult
 from clusterproof.checker.results.stop_reason import StoppedBy, stopped_by

@@ -7,7 +7,7 @@ import attrs
 from clusterproof.checker.answering.choice import procedure_for
 from clusterproof.checker.inputs.targets.request import Request
 from clusterproof.checker.inputs.targets.subject import Subject
-from clusterproof.checker.reports.progress import ProgressLine
+from clusterproof.checker.reports.terminal.progress import ProgressLine
 from clusterproof.checker.results.contradicted import with_contradictions
 from clusterproof.checker.results.result import CheckResult
 from clusterproof.checker.results.stop_reason import StoppedBy, stopped_by

@@ -18,8 +18,8 @@ from clusterproof.checker.inputs.targets.ranges import differing
 from clusterproof.checker.inputs.targets.request import Request
 from clusterproof.checker.inputs.targets.resolving import is_cluster, resolve
 from clusterproof.checker.inputs.targets.subject import Preparation, Subject
-from clusterproof.checker.reports.expected import ExpectedFindings
-from clusterproof.checker.reports.progress import ProgressLine
+from clusterproof.checker.reports.conclusion.expected import ExpectedFindings
+from clusterproof.checker.reports.terminal.progress import ProgressLine
 from clusterproof.checker.results.result import CheckResult
 from clusterproof.checker.results.stop_reason import StopReason
 from clusterproof.checker.results.verdict import Verdict

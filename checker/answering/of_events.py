@@ -13,7 +13,7 @@ from clusterproof.checker.recovery.mistakes import with_mistakes
 from clusterproof.checker.recovery.plan import EventPlan
 from clusterproof.checker.recovery.planning import events_subject
 from clusterproof.checker.recovery.selection import with_only_part
-from clusterproof.checker.reports.progress import ProgressLine
+from clusterproof.checker.reports.terminal.progress import ProgressLine
 from clusterproof.checker.results.contradicted import with_contradictions
 from clusterproof.checker.results.result import CheckResult
 from clusterproof.checker.running.one_check import OneCheck

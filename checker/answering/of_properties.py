@@ -12,7 +12,7 @@ from clusterproof.checker.inputs.targets.request import Request
 from clusterproof.checker.inputs.targets.resolving import resolve
 from clusterproof.checker.inputs.targets.subject import Part, Preparation, Subject
 from clusterproof.checker.interrupts import deferred_interrupts
-from clusterproof.checker.reports.progress import ProgressLine
+from clusterproof.checker.reports.terminal.progress import ProgressLine
 from clusterproof.checker.results.result import CheckResult
 from clusterproof.checker.running.joined_properties import joined
 from clusterproof.checker.running.one_check import OneCheck

@@ -12,7 +12,7 @@ from clusterproof.checker.answering.choice import procedure_for
 from clusterproof.checker.inputs.targets.request import Request
 from clusterproof.checker.inputs.targets.resolving import is_cluster, with_check_files, with_rendered
 from clusterproof.checker.inputs.targets.subject import Preparation, Subject
-from clusterproof.checker.reports.progress import ProgressLine
+from clusterproof.checker.reports.terminal.progress import ProgressLine
 from clusterproof.checker.running.errors import UnbuiltSystemError
 from clusterproof.checker.running.one_check import play_first, with_time_left
 from clusterproof.checker.running.preparation import preparation_for

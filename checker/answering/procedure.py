@@ -7,7 +7,7 @@ from typing import TYPE_CHECKING, Protocol
 
 from clusterproof.checker.inputs.targets.request import Request
 from clusterproof.checker.inputs.targets.subject import Part, Preparation, Subject
-from clusterproof.checker.reports.progress import ProgressLine
+from clusterproof.checker.reports.terminal.progress import ProgressLine
 from clusterproof.checker.results.result import CheckResult
 from clusterproof.checker.running.one_check import OneCheck
 from clusterproof.checker.search.shared.machines import Machines

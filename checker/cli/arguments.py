@@ -245,7 +245,7 @@ class _Version(argparse.Action):
     """Looks up the version only when it is needed."""
 
     def __call__(self, *_: object) -> NoReturn:
-        from clusterproof.checker.reports.version import installed_version
+        from clusterproof.checker.reports.files.version import installed_version
 
         found = installed_version()
         print(f"clusterproof {found}" if found else "clusterproof, not installed")

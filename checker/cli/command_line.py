@@ -12,8 +12,8 @@ from contextlib import suppress
 
 from clusterproof.checker.cli.arguments import COMMANDS, parse
 from clusterproof.checker.inputs.targets.errors import Place, UsageError, one_line, shown
-from clusterproof.checker.reports.output import NOT_WRITTEN, standard_output
-from clusterproof.checker.reports.workflow_log import guarded_log, is_github, send_command
+from clusterproof.checker.reports.terminal.output import NOT_WRITTEN, standard_output
+from clusterproof.checker.reports.terminal.workflow_log import guarded_log, is_github, send_command
 from clusterproof.checker.running.errors import INTERNAL_ERROR, USAGE_ERROR, message_and_code, place_of
 from clusterproof.checker.signals import interrupted_by_signals
 
@@ -70,7 +70,7 @@ def _run(argv: Sequence[str] | None, began: float) -> int:
 def _write_failure(options: argparse.Namespace, message: str) -> None:
     """Write the file of --news for a command without a report, so that an earlier file does not answer for it."""
     if getattr(options, "news", None):
-        from clusterproof.checker.reports.destinations import deliver_failure
+        from clusterproof.checker.reports.files.destinations import deliver_failure
 
         deliver_failure(message, options.news)
 
@@ -81,7 +81,7 @@ def complain(text: str, code: int, place: Place | None = None) -> int:
     with suppress(OSError):  # there is no way to report it
         print(f"clusterproof: {text}", file=sys.stderr)
         if code == USAGE_ERROR and is_github():
-            from clusterproof.checker.reports.github import error_line  # slow to import
+            from clusterproof.checker.reports.files.github import error_line  # slow to import
 
             send_command(error_line(text, place))
     return code

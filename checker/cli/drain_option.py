@@ -16,9 +16,9 @@ from clusterproof.checker.drill.rules.present import other_version
 from clusterproof.checker.inputs.targets.errors import UsageError
 from clusterproof.checker.inputs.targets.live import LIVE
 from clusterproof.checker.inputs.targets.request import Request
-from clusterproof.checker.reports.destinations import inputs_of
+from clusterproof.checker.reports.files.destinations import inputs_of
 from clusterproof.checker.reports.report_files import Report
-from clusterproof.checker.reports.terminal import Terminal
+from clusterproof.checker.reports.terminal.layout import Terminal
 from clusterproof.checker.stages import stage
 from clusterproof.wording import dashed
 

@@ -20,7 +20,7 @@ from clusterproof.checker.inputs.targets.request import Request
 from clusterproof.checker.inputs.targets.subject import Subject
 from clusterproof.checker.mistakes.changes.comparison import Change
 from clusterproof.checker.recovery.change import EarlierVersion
-from clusterproof.checker.reports.progress import ProgressLine
+from clusterproof.checker.reports.terminal.progress import ProgressLine
 from clusterproof.models.kubernetes.manifests.errors import ManifestError
 from clusterproof.paths import relative_path
 

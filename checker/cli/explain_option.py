@@ -7,7 +7,7 @@ from collections.abc import Sequence
 from textwrap import fill
 
 from clusterproof.checker.inputs.targets.errors import unknown
-from clusterproof.checker.reports.terminal import Terminal
+from clusterproof.checker.reports.terminal.layout import Terminal
 from clusterproof.checker.results.codes import CODES_OF_CHECKS
 
 

@@ -23,7 +23,7 @@ from clusterproof.checker.inputs.targets.errors import UsageError
 from clusterproof.checker.inputs.targets.programs import KUSTOMIZE, STANDARD_INPUT
 from clusterproof.checker.inputs.targets.request import Request
 from clusterproof.checker.inputs.targets.resolving import expanded
-from clusterproof.checker.reports.destinations import check_destinations
+from clusterproof.checker.reports.files.destinations import check_destinations
 from clusterproof.checker.stages import stage
 from clusterproof.paths import relative_path
 from clusterproof.wording import dashed

@@ -15,13 +15,13 @@ from clusterproof.checker.inputs.targets.request import Request
 from clusterproof.checker.overlaps.report.files import write_traces
 from clusterproof.checker.overlaps.report.whole import EXIT_CODES, Presentation, joined_reports, overlaps_report
 from clusterproof.checker.overlaps.run import EXAMPLES, Effort, planned_overlaps
-from clusterproof.checker.reports.baseline import read_baseline
-from clusterproof.checker.reports.destinations import destinations_of, inputs_of
-from clusterproof.checker.reports.evidence_files import Evidence
-from clusterproof.checker.reports.expected import ExpectedFindings
-from clusterproof.checker.reports.progress import ProgressLine
+from clusterproof.checker.reports.conclusion.baseline import read_baseline
+from clusterproof.checker.reports.conclusion.expected import ExpectedFindings
+from clusterproof.checker.reports.files.destinations import destinations_of, inputs_of
+from clusterproof.checker.reports.files.evidence_files import Evidence
 from clusterproof.checker.reports.report_files import Report
-from clusterproof.checker.reports.terminal import Terminal
+from clusterproof.checker.reports.terminal.layout import Terminal
+from clusterproof.checker.reports.terminal.progress import ProgressLine
 from clusterproof.checker.reports.words import command_of
 from clusterproof.checker.results.verdict import Verdict
 from clusterproof.checker.running.one_search import OneSearch

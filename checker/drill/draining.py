@@ -14,7 +14,7 @@ from clusterproof.checker.drill.rules.facts import Facts
 from clusterproof.checker.drill.simulate.parallel import Runner
 from clusterproof.checker.inputs.clusters.present.snapshot import Snapshot
 from clusterproof.checker.interrupts import immediate_interrupts
-from clusterproof.checker.reports.acceptance import with_accepted
+from clusterproof.checker.reports.conclusion.acceptance import with_accepted
 from clusterproof.models.kubernetes.api.manifests import FIELD_OF, Manifests
 from clusterproof.models.kubernetes.api.refs import Ref
 

@@ -1,6 +1,6 @@
 """The names of events and rules, for the lower layers that validate them. Importing this does not load the model."""
 
-from clusterproof.checker.reports.acceptance import DrillNames
+from clusterproof.checker.reports.conclusion.acceptance import DrillNames
 
 
 def drill_names() -> DrillNames:

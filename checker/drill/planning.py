@@ -52,7 +52,7 @@ from clusterproof.checker.inputs.targets.startup import DEFAULT as DEFAULT_START
 from clusterproof.checker.inputs.targets.startup import startup_seconds
 from clusterproof.checker.mistakes.annotations import check_annotations
 from clusterproof.checker.mistakes.rules.certificates import certificate_expired
-from clusterproof.checker.reports.acceptance import accepted_by
+from clusterproof.checker.reports.conclusion.acceptance import accepted_by
 from clusterproof.checker.stages import stage
 from clusterproof.models.kubernetes.api import Manifests
 from clusterproof.models.kubernetes.api.refs import Ref

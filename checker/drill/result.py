@@ -15,7 +15,7 @@ from clusterproof.checker.inputs.clusters.events.catalogue import Event
 from clusterproof.checker.inputs.clusters.facts.dependencies.dependency import Dependency
 from clusterproof.checker.inputs.targets.request import Request
 from clusterproof.checker.mistakes.notes import Note
-from clusterproof.checker.reports.answers import Answer, findings
+from clusterproof.checker.reports.conclusion.answers import Answer, findings
 from clusterproof.data_classes import frozen
 from clusterproof.groups import grouped
 from clusterproof.models.kubernetes.api import Source

@@ -45,7 +45,7 @@ from clusterproof.checker.inputs.targets.errors import unknown
 from clusterproof.checker.inputs.targets.object_names import objects_called
 from clusterproof.checker.mistakes.notes import Note, Severity
 from clusterproof.checker.mistakes.rule import Rule
-from clusterproof.checker.reports.acceptance import with_accepted
+from clusterproof.checker.reports.conclusion.acceptance import with_accepted
 from clusterproof.checker.search.processes.tasks import cores
 from clusterproof.data_classes import frozen
 from clusterproof.models.kubernetes.api.refs import ADDRESS, Ref

@@ -5,7 +5,7 @@ from collections.abc import Iterator, Mapping
 
 from clusterproof.checker.inputs.targets.errors import Place, UsageError
 from clusterproof.checker.inputs.targets.startup import duration_seconds
-from clusterproof.checker.reports import acceptance
+from clusterproof.checker.reports.conclusion import acceptance
 from clusterproof.models.kubernetes import api
 from clusterproof.models.kubernetes.api import needs
 from clusterproof.models.kubernetes.api.operators import FAILOVER, LEADER, MAY_RUN_TWICE, PREFIX, QUORUM, QUORUM_GROUP

@@ -10,8 +10,8 @@ from clusterproof.checker.explore.profiles import Profile
 from clusterproof.checker.overlaps.report.files import write_traces
 from clusterproof.checker.overlaps.report.whole import Presentation, overlaps_report
 from clusterproof.checker.overlaps.run import Effort, OverlapPlan
-from clusterproof.checker.reports.evidence_files import Evidence
-from clusterproof.checker.reports.expected import ExpectedFindings
+from clusterproof.checker.reports.conclusion.expected import ExpectedFindings
+from clusterproof.checker.reports.files.evidence_files import Evidence
 from clusterproof.checker.reports.report_files import Report
 
 

@@ -16,7 +16,7 @@ from clusterproof.checker.overlaps.clusters import cluster_of, cluster_of_older_
 from clusterproof.checker.overlaps.run import planned_overlaps
 from clusterproof.checker.overlaps.traces import MAX_SIZE, WITH_NEEDS, compiled_from, trace_of_path
 from clusterproof.checker.render.itf_reading import Reader
-from clusterproof.checker.reports.acceptance import OVERLAP
+from clusterproof.checker.reports.conclusion.acceptance import OVERLAP
 from clusterproof.checker.results.trace import DRILL, Trace
 from clusterproof.checker.search.replay.replay import ReplayError
 from clusterproof.checker.search.replay.whole_run import Run

@@ -9,7 +9,7 @@ from clusterproof.checker.drill.simulate.world import World
 from clusterproof.checker.overlaps.clusters import counted_workloads, size_of
 from clusterproof.checker.overlaps.pairs import ACTIONS, ROLLOUT, Start
 from clusterproof.checker.overlaps.sweep import WITH_RELEASE, Case, Sweep, with_called
-from clusterproof.checker.reports.acceptance import OVERLAP
+from clusterproof.checker.reports.conclusion.acceptance import OVERLAP
 from clusterproof.checker.results.outage import Outage
 from clusterproof.checker.results.trace import DRILL, Trace
 from clusterproof.checker.search.outages.causes import longest_outage

@@ -28,17 +28,17 @@ from clusterproof.checker.render.fixes import fix_rows
 from clusterproof.checker.render.phrases import title
 from clusterproof.checker.render.shortages.text import shortage_lines
 from clusterproof.checker.render.text import repetition_text, trace_text
-from clusterproof.checker.reports.acceptance import Accepted
-from clusterproof.checker.reports.answers import Answer, is_expected
-from clusterproof.checker.reports.cell_answers import Answered
-from clusterproof.checker.reports.evidence_files import Evidence, write_flaws
-from clusterproof.checker.reports.expected import ExpectedFindings, accepted_of
-from clusterproof.checker.reports.findings import COLUMN, Finding, findings, repeated_traces
-from clusterproof.checker.reports.gaps import Gap, omission_gaps
-from clusterproof.checker.reports.mistakes import JudgedMistake, judged_mistakes
-from clusterproof.checker.reports.progress import ProgressLine
-from clusterproof.checker.reports.subject_names import short_names_of
-from clusterproof.checker.reports.terminal import Terminal
+from clusterproof.checker.reports.conclusion.acceptance import Accepted
+from clusterproof.checker.reports.conclusion.answers import Answer, is_expected
+from clusterproof.checker.reports.conclusion.cell_answers import Answered
+from clusterproof.checker.reports.conclusion.expected import ExpectedFindings, accepted_of
+from clusterproof.checker.reports.conclusion.gaps import Gap, omission_gaps
+from clusterproof.checker.reports.conclusion.mistakes import JudgedMistake, judged_mistakes
+from clusterproof.checker.reports.diagnostics.findings import COLUMN, Finding, findings, repeated_traces
+from clusterproof.checker.reports.files.evidence_files import Evidence, write_flaws
+from clusterproof.checker.reports.terminal.layout import Terminal
+from clusterproof.checker.reports.terminal.progress import ProgressLine
+from clusterproof.checker.reports.terminal.subject_names import short_names_of
 from clusterproof.checker.reports.words import command_of, from_here
 from clusterproof.checker.results.cell import CellKey
 from clusterproof.checker.results.mistake import Consequence

@@ -20,8 +20,8 @@ from clusterproof.checker.inputs.clusters.events.catalogue import Event
 from clusterproof.checker.inputs.targets.request import Request
 from clusterproof.checker.pytest_plugin.items import FileItem, gap_items
 from clusterproof.checker.render.escape import printable
-from clusterproof.checker.reports.gaps import omission_gaps
-from clusterproof.checker.reports.progress import ProgressLine
+from clusterproof.checker.reports.conclusion.gaps import omission_gaps
+from clusterproof.checker.reports.terminal.progress import ProgressLine
 from clusterproof.checker.search.processes.tasks import cores
 from clusterproof.checker.testing import PropertyFailed
 from clusterproof.data_classes import define

@@ -9,7 +9,7 @@ from typing import Any
 import pytest
 
 from clusterproof.checker.render.escape import printable
-from clusterproof.checker.reports.gaps import Gap
+from clusterproof.checker.reports.conclusion.gaps import Gap
 
 
 class FileItem(pytest.Item):

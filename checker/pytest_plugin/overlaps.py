@@ -16,9 +16,9 @@ from clusterproof.checker.overlaps.report.screen import finding_lines
 from clusterproof.checker.overlaps.run import planned_overlaps
 from clusterproof.checker.pytest_plugin.items import FileItem, gap_items
 from clusterproof.checker.render.escape import printable
-from clusterproof.checker.reports.acceptance import OVERLAP
+from clusterproof.checker.reports.conclusion.acceptance import OVERLAP
 from clusterproof.checker.reports.report_files import Report
-from clusterproof.checker.reports.terminal import Terminal
+from clusterproof.checker.reports.terminal.layout import Terminal
 from clusterproof.checker.reports.words import from_here
 
 

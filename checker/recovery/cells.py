@@ -10,7 +10,7 @@ from clusterproof.checker.inputs.clusters.events.catalogue import CHECKED_EVENTS
 from clusterproof.checker.recovery.excused import excused_cells
 from clusterproof.checker.recovery.plan import EventPlan, WorkloadGroup
 from clusterproof.checker.recovery.questions import UNASKED_KINDS, Question
-from clusterproof.checker.reports.verdict_answers import what_goes_wrong
+from clusterproof.checker.reports.conclusion.verdict_answers import what_goes_wrong
 from clusterproof.checker.results.cell import CellKey, EventCell, joined_cell
 from clusterproof.checker.results.result import PropertyResult
 from clusterproof.checker.results.trace import Trace

@@ -19,10 +19,10 @@ from clusterproof.checker.recovery.proving import check_events
 from clusterproof.checker.recovery.questions import Question
 from clusterproof.checker.recovery.room.shared_drains import SharedDrains
 from clusterproof.checker.recovery.selection import with_only_cells
-from clusterproof.checker.reports.baseline import EarlierFindings
-from clusterproof.checker.reports.expected import findings_of
-from clusterproof.checker.reports.progress import ProgressLine
-from clusterproof.checker.reports.unread import errors_of
+from clusterproof.checker.reports.conclusion.baseline import EarlierFindings
+from clusterproof.checker.reports.conclusion.expected import findings_of
+from clusterproof.checker.reports.conclusion.unread import errors_of
+from clusterproof.checker.reports.terminal.progress import ProgressLine
 from clusterproof.checker.results.cell import CellKey, EventCell
 from clusterproof.checker.results.mistake import MistakeKey
 from clusterproof.checker.results.result import CheckResult

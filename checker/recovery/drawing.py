@@ -35,7 +35,7 @@ from clusterproof.checker.recovery.scenarios.stage import SEVERAL
 from clusterproof.checker.recovery.simplifications import SIMULATED_SIZES, Cover, limited_cells
 from clusterproof.checker.recovery.untraced_shortages import with_untraced_shortages
 from clusterproof.checker.recovery.variants import Failure
-from clusterproof.checker.reports.progress import ProgressLine
+from clusterproof.checker.reports.terminal.progress import ProgressLine
 from clusterproof.checker.results.cell import EventCell, joined_cell
 from clusterproof.checker.results.coverage import PROVES_NOTHING
 from clusterproof.checker.results.reasons import joined_reasons

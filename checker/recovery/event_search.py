@@ -40,7 +40,7 @@ from clusterproof.checker.recovery.simplifications import SEARCHED_SIZES, Simpli
 from clusterproof.checker.recovery.spared_nodes import loses_the_only_node
 from clusterproof.checker.recovery.unsearched import UNFINISHED
 from clusterproof.checker.render.focus import is_event
-from clusterproof.checker.reports.progress import ProgressLine
+from clusterproof.checker.reports.terminal.progress import ProgressLine
 from clusterproof.checker.results.cell import NO_OTHER_NODE, EventCell
 from clusterproof.checker.results.reasons import joined_reasons
 from clusterproof.checker.results.result import CheckResult, Exploration, PropertyKey, PropertyResult, limited

@@ -20,7 +20,7 @@ from clusterproof.checker.recovery.deferred import Deferred
 from clusterproof.checker.recovery.questions import Question, with_questions
 from clusterproof.checker.recovery.room.settling import Room
 from clusterproof.checker.recovery.simplifications import Simplification
-from clusterproof.checker.reports.shared_traces import with_relative_paths
+from clusterproof.checker.reports.files.shared_traces import with_relative_paths
 from clusterproof.checker.results.account import Entry
 from clusterproof.checker.results.contradiction import Contradiction
 from clusterproof.checker.results.stop_reason import StopReason

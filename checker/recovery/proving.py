@@ -37,7 +37,7 @@ from clusterproof.checker.recovery.scenarios.beside_proofs import RunsBesideProo
 from clusterproof.checker.recovery.scenarios.written import WrittenCluster
 from clusterproof.checker.recovery.unsearched import simulated_result
 from clusterproof.checker.recovery.untraced_shortages import with_untraced_shortages
-from clusterproof.checker.reports.progress import ProgressLine
+from clusterproof.checker.reports.terminal.progress import ProgressLine
 from clusterproof.checker.results.cell import EventCell
 from clusterproof.checker.results.reductions import Reduction
 from clusterproof.checker.results.result import CheckResult, Exploration, PropertyResult

@@ -11,7 +11,7 @@ from clusterproof.checker.recovery.excused import excused_cells
 from clusterproof.checker.recovery.plan import EventPlan
 from clusterproof.checker.recovery.questions import asks_for_convergence
 from clusterproof.checker.recovery.room.growth import OTHER_MACHINE
-from clusterproof.checker.reports.capacity import shortage_sentence
+from clusterproof.checker.reports.terminal.capacity import shortage_sentence
 from clusterproof.checker.results.cell import MAY_WAIT
 from clusterproof.checker.results.reasons import Counted
 from clusterproof.checker.results.result import CheckResult, PropertyResult

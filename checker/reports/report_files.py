@@ -10,11 +10,11 @@ from typing import TYPE_CHECKING, Any
 
 from attrs import evolve
 
-from clusterproof.checker.reports.answers import Answer, alerts, all_findings
-from clusterproof.checker.reports.comment import Item, Summary, conclusion, item_of, warning_items
-from clusterproof.checker.reports.diagnostic import Level
-from clusterproof.checker.reports.gaps import Gap
-from clusterproof.checker.reports.news import News, NewsItem, news_json, no_answer
+from clusterproof.checker.reports.conclusion.answers import Answer, alerts, all_findings
+from clusterproof.checker.reports.conclusion.gaps import Gap
+from clusterproof.checker.reports.diagnostics.comment import Item, Summary, conclusion, item_of, warning_items
+from clusterproof.checker.reports.diagnostics.diagnostic import Level
+from clusterproof.checker.reports.diagnostics.news import News, NewsItem, news_json, no_answer
 from clusterproof.data_classes import frozen
 from clusterproof.wording import counted
 
@@ -102,9 +102,11 @@ class ReportFile:
 
 
 REPORT_FILES: Mapping[str, ReportFile] = {
-    "html": ReportFile("write a page for browsers that shows every story step by step", "html_report:html_text"),
-    "junit": ReportFile("write every answer as a test case in JUnit's XML, for GitLab and Jenkins", "junit:junit_text"),
-    "sarif": ReportFile("write the findings as SARIF, for GitHub code scanning", "sarif:sarif_text"),
+    "html": ReportFile("write a page for browsers that shows every story step by step", "files.html_report:html_text"),
+    "junit": ReportFile(
+        "write every answer as a test case in JUnit's XML, for GitLab and Jenkins", "files.junit:junit_text"
+    ),
+    "sarif": ReportFile("write the findings as SARIF, for GitHub code scanning", "files.sarif:sarif_text"),
     "comment": ReportFile("write a short comment for a pull request, in Markdown", "report_files:comment_text"),
     "news": ReportFile(
         "with --from, write what is new for `clusterproof comment`", "report_files:news_text", needs_earlier=True

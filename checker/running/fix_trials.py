@@ -12,9 +12,9 @@ import attrs
 
 from clusterproof.checker.inputs.targets.subject import Subject
 from clusterproof.checker.interrupts import was_interrupted
-from clusterproof.checker.reports.expected import ExpectedFindings
-from clusterproof.checker.reports.findings import findings
-from clusterproof.checker.reports.progress import ProgressLine
+from clusterproof.checker.reports.conclusion.expected import ExpectedFindings
+from clusterproof.checker.reports.diagnostics.findings import findings
+from clusterproof.checker.reports.terminal.progress import ProgressLine
 from clusterproof.checker.results.cell import CellKey
 from clusterproof.checker.results.coverage import PROVES_NOTHING
 from clusterproof.checker.results.reasons import NEVER_SEARCHED, StatesSeen, joined_reasons, parts_of

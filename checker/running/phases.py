@@ -17,8 +17,8 @@ from clusterproof.checker.explore import ScopeChoice
 from clusterproof.checker.explore.focus import Focus
 from clusterproof.checker.inputs.targets.request import Request
 from clusterproof.checker.inputs.targets.subject import Preparation, Subject
-from clusterproof.checker.reports.expected import ExpectedFindings
-from clusterproof.checker.reports.progress import ProgressLine
+from clusterproof.checker.reports.conclusion.expected import ExpectedFindings
+from clusterproof.checker.reports.terminal.progress import ProgressLine
 from clusterproof.checker.results.result import CheckResult
 from clusterproof.checker.results.stop_reason import (
     FIRST_REFUTATION,

@@ -10,7 +10,7 @@ import attrs
 from clusterproof.checker import work_clock
 from clusterproof.checker.explore.focus import Focus
 from clusterproof.checker.inputs.targets.subject import Subject
-from clusterproof.checker.reports.progress import ProgressLine
+from clusterproof.checker.reports.terminal.progress import ProgressLine
 from clusterproof.checker.results.result import CheckResult, PropertyResult
 from clusterproof.checker.results.stop_reason import StoppedBy, stopped_by
 from clusterproof.checker.results.trace import Trace

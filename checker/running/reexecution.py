@@ -18,7 +18,7 @@ from clusterproof.checker.inputs.targets.startup import WHEN_READY
 from clusterproof.checker.inputs.targets.subject import Preparation, Subject
 from clusterproof.checker.render.itf import TraceFileError
 from clusterproof.checker.render.phrases import RUN_KIND
-from clusterproof.checker.reports.shared_traces import WITHOUT_TEXTS
+from clusterproof.checker.reports.files.shared_traces import WITHOUT_TEXTS
 from clusterproof.checker.reports.words import from_here
 from clusterproof.checker.results.trace import DRILL, ERROR_KIND, Trace, Why
 from clusterproof.checker.search.replay.building import RUN, as_run, build_trace

@@ -11,7 +11,7 @@ from hypothesis.database import ExampleDatabase
 
 from clusterproof.checker.explore.profiles import profile_named
 from clusterproof.checker.render.escape import printable
-from clusterproof.checker.reports.scenario_lines import scenario_lines
+from clusterproof.checker.reports.terminal.scenario_lines import scenario_lines
 from clusterproof.checker.results.result import CheckResult
 from clusterproof.checker.testing.current_test import current_test
 from clusterproof.wording import counted

@@ -26,9 +26,9 @@ from clusterproof.checker.inputs.targets.python_arguments import one_or_several
 from clusterproof.checker.inputs.targets.reading_sources import rendered_for_test
 from clusterproof.checker.inputs.targets.request import ALL_EVENTS
 from clusterproof.checker.render.html.page import page
-from clusterproof.checker.reports.answers import Answer, all_findings
-from clusterproof.checker.reports.output import not_written
-from clusterproof.checker.reports.terminal import Terminal
+from clusterproof.checker.reports.conclusion.answers import Answer, all_findings
+from clusterproof.checker.reports.terminal.layout import Terminal
+from clusterproof.checker.reports.terminal.output import not_written
 from clusterproof.checker.reports.words import from_here
 from clusterproof.checker.search.replay.replay import ReplayError
 from clusterproof.checker.testing.building import InOneLine, request_from

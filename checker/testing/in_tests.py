@@ -15,7 +15,7 @@ from clusterproof.checker.check.selection import selected
 from clusterproof.checker.inputs.targets.division import with_only_properties
 from clusterproof.checker.inputs.targets.request import Request
 from clusterproof.checker.inputs.targets.subject import Preparation, Subject
-from clusterproof.checker.reports.progress import ProgressLine
+from clusterproof.checker.reports.terminal.progress import ProgressLine
 from clusterproof.checker.results.result import CheckResult, PropertyResult
 from clusterproof.checker.running.joined_searches import found_nothing
 from clusterproof.checker.running.one_check import OneCheck, play_first, with_time_left

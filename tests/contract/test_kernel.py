@@ -33,7 +33,7 @@ from clusterproof import (
 from clusterproof.checker import testing
 from clusterproof.checker.check import check_system
 from clusterproof.checker.check.assumptions import SLOW_STEPS
-from clusterproof.checker.reports.proof_basis import audit_lines
+from clusterproof.checker.reports.terminal.proof_basis import audit_lines
 from clusterproof.checker.results.verdict import Verdict
 from clusterproof.runtime.compiled import Compiled
 

@@ -15,7 +15,7 @@ from clusterproof.checker.answering.checking import check_subject
 from clusterproof.checker.answering.preparing import prepare_subject
 from clusterproof.checker.inputs.targets.request import ActionChoice, FaultChoice, Request
 from clusterproof.checker.inputs.targets.subject import Subject
-from clusterproof.checker.reports.progress import ProgressLine
+from clusterproof.checker.reports.terminal.progress import ProgressLine
 from clusterproof.checker.results.verdict import Verdict
 from clusterproof.checker.running import separate_groups
 from clusterproof.models.kubernetes.check_scope import Scope

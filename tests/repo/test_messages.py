@@ -17,7 +17,7 @@ FOLDERS = (
     "models/kubernetes/custom",
     "models/kubernetes/explain",
 )
-READS_USERS_WORDS = {"checker/reports/acceptance.py"}
+READS_USERS_WORDS = {"checker/reports/conclusion/acceptance.py"}
 SEARCHES = {
     "startswith",
     "endswith",

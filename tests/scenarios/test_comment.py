@@ -28,7 +28,7 @@ from clusterproof.checker.cli import main
 from clusterproof.checker.drill.change.judging import since_version
 from clusterproof.checker.drill.result import DrillResult
 from clusterproof.checker.recovery import large_searches
-from clusterproof.checker.reports.answers import Answer
+from clusterproof.checker.reports.conclusion.answers import Answer
 
 pytestmark = pytest.mark.slow
 

@@ -363,7 +363,7 @@ def test_all_commands_and_their_next_steps_work_after_init(capsys):
 
 def test_a_finding_without_room_names_its_objects(monkeypatch):
     """The line for further findings says what they are about."""
-    monkeypatch.setattr("clusterproof.checker.reports.findings.MAX_LINES", 0)
+    monkeypatch.setattr("clusterproof.checker.reports.diagnostics.findings.MAX_LINES", 0)
     found = run_on("check --event rollout --workers 1", workload("a", pod=apart("a")), edge(1))
 
     assert re.search(r"1 more, shown with -v: replicas-converge \[(Deployment/a|DaemonSet/web)\]", found.said)

@@ -16,9 +16,9 @@ from clusterproof.checker.answering.exploring import explore_subject, has_gaps
 from clusterproof.checker.answering.preparing import prepare_for_walks
 from clusterproof.checker.inputs.targets.request import ActionChoice, FaultChoice, Request
 from clusterproof.checker.inputs.targets.subject import Subject
-from clusterproof.checker.reports.findings import finding_sections, findings
-from clusterproof.checker.reports.progress import ProgressLine
-from clusterproof.checker.reports.terminal import Terminal
+from clusterproof.checker.reports.diagnostics.findings import finding_sections, findings
+from clusterproof.checker.reports.terminal.layout import Terminal
+from clusterproof.checker.reports.terminal.progress import ProgressLine
 from clusterproof.checker.results.result import CheckResult
 from clusterproof.checker.results.trace import Trace
 from clusterproof.checker.results.verdict import Verdict

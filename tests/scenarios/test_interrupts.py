@@ -25,7 +25,7 @@ from support.kubernetes.builder import (
 
 from clusterproof.checker.answering import check_trials
 from clusterproof.checker.cli import main
-from clusterproof.checker.reports import html_report
+from clusterproof.checker.reports.files import html_report
 from clusterproof.checker.running import confirming
 from clusterproof.checker.search.engines.learned.graphs.compressed_graph import CompressedGraph
 from clusterproof.checker.search.simulator import Simulator

@@ -16,7 +16,7 @@ from support.kubernetes.builder import app, as_text, default_class, disk, mounts
 from clusterproof.checker.inputs.clusters.diffs import FIRST_STEP, SECOND_STEP
 from clusterproof.checker.inputs.clusters.events.catalogue import EVENTS
 from clusterproof.checker.overlaps import pairs
-from clusterproof.checker.reports import wait_advice
+from clusterproof.checker.reports.terminal import wait_advice
 
 pytestmark = [pytest.mark.slow, pytest.mark.usefixtures("in_empty_folder")]
 

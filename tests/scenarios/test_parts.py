@@ -16,7 +16,7 @@ from clusterproof.checker.inputs.targets.division import divided
 from clusterproof.checker.inputs.targets.request import Request
 from clusterproof.checker.inputs.targets.resolving import expanded
 from clusterproof.checker.inputs.targets.subject import Part
-from clusterproof.checker.reports.progress import ProgressLine
+from clusterproof.checker.reports.terminal.progress import ProgressLine
 
 pytestmark = pytest.mark.usefixtures("in_empty_folder")
 

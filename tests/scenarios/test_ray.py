@@ -25,7 +25,7 @@ pytestmark = [
 PROGRAM = """
 import signal, sys
 from clusterproof.checker.cli import main
-from clusterproof.checker.reports import progress
+from clusterproof.checker.reports.terminal import progress
 from clusterproof.checker.search.ray import cluster
 
 signal.signal(signal.SIGINT, signal.default_int_handler)

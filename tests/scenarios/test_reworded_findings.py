@@ -8,8 +8,8 @@ import pytest
 from support.kubernetes.builder import app
 
 from clusterproof.checker.cli import main
-from clusterproof.checker.reports.answers import Answer
-from clusterproof.checker.reports.baseline import in_cells
+from clusterproof.checker.reports.conclusion.answers import Answer
+from clusterproof.checker.reports.conclusion.baseline import in_cells
 
 
 def drain(text: str, **fields) -> Answer:

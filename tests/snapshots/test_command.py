@@ -10,7 +10,7 @@ from pathlib import Path
 import pytest
 
 from clusterproof.checker.cli import main
-from clusterproof.checker.reports.terminal import Terminal
+from clusterproof.checker.reports.terminal.layout import Terminal
 
 HERE = Path(__file__).parent
 

@@ -6,7 +6,7 @@ from itertools import combinations
 from types import SimpleNamespace
 
 from clusterproof.checker.recovery.scenarios.sentences import sentence_of
-from clusterproof.checker.reports.scenario_lines import scenario_lines
+from clusterproof.checker.reports.terminal.scenario_lines import scenario_lines
 from clusterproof.checker.results.result import CheckResult
 from clusterproof.checker.results.scenarios import PlayedScenarios, Skipped
 from clusterproof.checker.search.cluster_simulator.scenarios import MadeMove, Move

@@ -24,12 +24,12 @@ from clusterproof.checker.render.mermaid import sequence_diagram, step_table, tr
 from clusterproof.checker.render.picture import renderers
 from clusterproof.checker.render.state_graph import state_graph_dot
 from clusterproof.checker.render.text import trace_text
-from clusterproof.checker.reports.details import details
-from clusterproof.checker.reports.evidence_files import Evidence, write_evidence
-from clusterproof.checker.reports.expected import ExpectedFindings
-from clusterproof.checker.reports.first_screen import first_screen
-from clusterproof.checker.reports.report_data import ReportData
-from clusterproof.checker.reports.terminal import Terminal
+from clusterproof.checker.reports.conclusion.expected import ExpectedFindings
+from clusterproof.checker.reports.conclusion.report_data import ReportData
+from clusterproof.checker.reports.files.evidence_files import Evidence, write_evidence
+from clusterproof.checker.reports.terminal.details import details
+from clusterproof.checker.reports.terminal.first_screen import first_screen
+from clusterproof.checker.reports.terminal.layout import Terminal
 from clusterproof.checker.results.state_graph import Edge, Node, StateGraph
 from clusterproof.checker.results.trace import Change, Starved, Trace, TraceStep, Why, Witness
 

@@ -14,8 +14,8 @@ from clusterproof.checker.inputs.targets.resolving import expanded, resolve
 from clusterproof.checker.inputs.targets.subject import Preparation
 from clusterproof.checker.render.itf import MAX_BYTES, TraceFileError, from_json, read_trace
 from clusterproof.checker.render.itf_reading import read_unicode
-from clusterproof.checker.reports.cluster_run import ClusterRun
-from clusterproof.checker.reports.unread import warn_of_unread
+from clusterproof.checker.reports.conclusion.unread import warn_of_unread
+from clusterproof.checker.reports.files.cluster_run import ClusterRun
 from clusterproof.checker.results.trace import DRILL, Trace
 from clusterproof.checker.running.reexecution import Consent, execute_again, request_of
 from clusterproof.checker.search.replay.whole_run import run_of

@@ -17,7 +17,7 @@ from clusterproof.checker.inputs.targets.errors import UsageError
 from clusterproof.checker.inputs.targets.request import DrillChoice, Request
 from clusterproof.checker.inputs.targets.resolving import expanded
 from clusterproof.checker.render.maps.dot import map_graph
-from clusterproof.checker.reports.progress import ProgressLine
+from clusterproof.checker.reports.terminal.progress import ProgressLine
 from clusterproof.checker.reports.words import command_of
 from clusterproof.checker.search.processes.tasks import cores
 

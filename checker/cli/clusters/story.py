@@ -35,8 +35,8 @@ from clusterproof.checker.inputs.targets.subject import Subject
 from clusterproof.checker.render.escape import printable
 from clusterproof.checker.render.phrases import change_cells
 from clusterproof.checker.render.picture import write_picture
-from clusterproof.checker.reports.terminal import Terminal
-from clusterproof.checker.reports.unread import warn_of_unread
+from clusterproof.checker.reports.conclusion.unread import warn_of_unread
+from clusterproof.checker.reports.terminal.layout import Terminal
 from clusterproof.checker.search.replay.building import trace_step
 from clusterproof.data_classes import define
 from clusterproof.groups import grouped

@@ -44,14 +44,14 @@ from clusterproof.checker.inputs.targets.resolving import expanded
 from clusterproof.checker.interrupts import deferred_interrupts
 from clusterproof.checker.render.escape import printable
 from clusterproof.checker.render.maps.mermaid import map_markdown
-from clusterproof.checker.reports.baseline import Baseline, read_baseline
-from clusterproof.checker.reports.comment import Summary
-from clusterproof.checker.reports.destinations import check_destinations, deliver, destinations_of, inputs_of
-from clusterproof.checker.reports.output import NOT_WRITTEN, is_written
-from clusterproof.checker.reports.progress import ProgressLine
+from clusterproof.checker.reports.conclusion.baseline import Baseline, read_baseline
+from clusterproof.checker.reports.diagnostics.comment import Summary
+from clusterproof.checker.reports.files.destinations import check_destinations, deliver, destinations_of, inputs_of
 from clusterproof.checker.reports.report_files import Report
-from clusterproof.checker.reports.terminal import Terminal
-from clusterproof.checker.reports.workflow_log import is_github
+from clusterproof.checker.reports.terminal.layout import Terminal
+from clusterproof.checker.reports.terminal.output import NOT_WRITTEN, is_written
+from clusterproof.checker.reports.terminal.progress import ProgressLine
+from clusterproof.checker.reports.terminal.workflow_log import is_github
 
 if TYPE_CHECKING:
     from clusterproof.checker.render.html.document import Document

@@ -20,11 +20,11 @@ from clusterproof.checker.explore import PROFILES
 from clusterproof.checker.inputs.targets.errors import UsageError
 from clusterproof.checker.inputs.targets.request import Request
 from clusterproof.checker.reports.check_report import check_report
-from clusterproof.checker.reports.default_example import with_example_named
-from clusterproof.checker.reports.destinations import check_destinations, deliver
-from clusterproof.checker.reports.expected import expected_findings
-from clusterproof.checker.reports.progress import ProgressLine
+from clusterproof.checker.reports.conclusion.expected import expected_findings
+from clusterproof.checker.reports.files.destinations import check_destinations, deliver
 from clusterproof.checker.reports.report_files import Report
+from clusterproof.checker.reports.terminal.default_example import with_example_named
+from clusterproof.checker.reports.terminal.progress import ProgressLine
 from clusterproof.checker.results.verdict import FailOn
 from clusterproof.checker.running.one_search import OneSearch
 

@@ -21,8 +21,8 @@ from clusterproof.checker.render.itf import read_trace
 from clusterproof.checker.render.phrases import WITNESS_KINDS, claim_of, title
 from clusterproof.checker.render.picture import Pictures, write_graph, write_picture
 from clusterproof.checker.render.state_graph import state_graph_dot
-from clusterproof.checker.reports.progress import ProgressLine
-from clusterproof.checker.reports.unread import warn_of_unread
+from clusterproof.checker.reports.conclusion.unread import warn_of_unread
+from clusterproof.checker.reports.terminal.progress import ProgressLine
 from clusterproof.checker.results.trace import Trace
 from clusterproof.checker.results.verdict import Verdict
 from clusterproof.checker.running.one_check import OneCheck

@@ -24,10 +24,10 @@ from clusterproof.checker.inputs.targets.errors import UsageError, unknown
 from clusterproof.checker.inputs.targets.request import Request, is_number
 from clusterproof.checker.mistakes.unread import unread_in
 from clusterproof.checker.render.escape import printable
-from clusterproof.checker.reports.progress import ProgressLine
-from clusterproof.checker.reports.starter_file import MAX_COMMENTED, check_file_text
-from clusterproof.checker.reports.starter_summary import coverage_lines, obstacle_lines, source_lines
-from clusterproof.checker.reports.starter_workflow import workflow_text
+from clusterproof.checker.reports.starter.check_file import MAX_COMMENTED, check_file_text
+from clusterproof.checker.reports.starter.summary import coverage_lines, obstacle_lines, source_lines
+from clusterproof.checker.reports.starter.workflow import workflow_text
+from clusterproof.checker.reports.terminal.progress import ProgressLine
 from clusterproof.checker.stages import stage
 from clusterproof.models.kubernetes.manifests.errors import ManifestError
 from clusterproof.paths import relative_path

@@ -21,9 +21,9 @@ from clusterproof.checker.logs.report import Row, rows_of, to_json
 from clusterproof.checker.logs.search import Limits
 from clusterproof.checker.logs.whole_log import LogResult, Options, validate_log
 from clusterproof.checker.render.escape import printable
-from clusterproof.checker.reports.explained_prefix import write_explained_prefix
-from clusterproof.checker.reports.output import NOT_WRITTEN, not_written
-from clusterproof.checker.reports.terminal import Terminal
+from clusterproof.checker.reports.files.explained_prefix import write_explained_prefix
+from clusterproof.checker.reports.terminal.layout import Terminal
+from clusterproof.checker.reports.terminal.output import NOT_WRITTEN, not_written
 
 COLUMN = 14
 _COLOURED_AS = {"EXPLAINED": "PROVED", "UNEXPLAINED": "REFUTED"}

@@ -15,7 +15,7 @@ from clusterproof.checker.cli.explorer.visits import Choices, NoSuchStep
 from clusterproof.checker.cli.local_server import LocalHandler, LocalServer, Refused, port_of
 from clusterproof.checker.render.escape import printable
 from clusterproof.checker.render.html.page import harmless, html
-from clusterproof.checker.reports.output import not_written
+from clusterproof.checker.reports.terminal.output import not_written
 from clusterproof.errors import SpecError, UserCodeError
 
 TOKEN = "X-Clusterproof-Token"  # noqa: S105  (the name of a header)

@@ -16,8 +16,8 @@ from clusterproof.checker.render.escape import file_stem, numbered
 from clusterproof.checker.render.html.page import picture_json, story_frames
 from clusterproof.checker.render.itf import write_trace
 from clusterproof.checker.render.layouts import trace_layout
-from clusterproof.checker.reports.shared_traces import as_file, trace_with_request
-from clusterproof.checker.reports.trace_story import is_cluster
+from clusterproof.checker.reports.files.shared_traces import as_file, trace_with_request
+from clusterproof.checker.reports.files.trace_story import is_cluster
 from clusterproof.checker.reports.words import file_command
 from clusterproof.checker.search.replay.building import build_run, build_trace, shown_steps, trace_step
 from clusterproof.checker.search.shared.monitor import NO_DEADLOCK

@@ -18,8 +18,8 @@ from clusterproof.checker.inputs.targets.ranges import refuse_ranges
 from clusterproof.checker.inputs.targets.request import ActionChoice, FaultChoice, Request
 from clusterproof.checker.inputs.targets.resolving import expanded, is_cluster, resolve
 from clusterproof.checker.inputs.targets.subject import Preparation, Subject
-from clusterproof.checker.reports.progress import ProgressLine
-from clusterproof.checker.reports.unread import warn_of_unread
+from clusterproof.checker.reports.conclusion.unread import warn_of_unread
+from clusterproof.checker.reports.terminal.progress import ProgressLine
 from clusterproof.checker.reports.words import command_of, file_command
 from clusterproof.checker.running.reexecution import Consent, Reexecuted, execute_again
 from clusterproof.checker.search.replay.replay import ReplayError, clock_steps

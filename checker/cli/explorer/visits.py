@@ -8,8 +8,8 @@ from typing import Any
 from attrs import field
 
 from clusterproof.checker.render.html.document import Frame
-from clusterproof.checker.reports.cluster_run import ClusterRun
-from clusterproof.checker.reports.trace_story import BEFORE, frame_of, is_cluster, visible_fields
+from clusterproof.checker.reports.files.cluster_run import ClusterRun
+from clusterproof.checker.reports.files.trace_story import BEFORE, frame_of, is_cluster, visible_fields
 from clusterproof.checker.search.replay.building import seconds_of, trace_step
 from clusterproof.checker.search.replay.differences import Differences, state_values
 from clusterproof.checker.search.replay.narrated import narrated, with_line

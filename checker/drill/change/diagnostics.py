@@ -18,10 +18,10 @@ from clusterproof.checker.drill.result import DrillResult
 from clusterproof.checker.inputs.clusters.events.catalogue import CHANGE
 from clusterproof.checker.inputs.targets.omissions import sentence
 from clusterproof.checker.mistakes.notes import Severity
-from clusterproof.checker.reports.answers import Answer, alerts, findings
-from clusterproof.checker.reports.diagnostic import Diagnostic, FlawKey, Impact, Level, OtherSubject
-from clusterproof.checker.reports.gaps import omitted_name
-from clusterproof.checker.reports.news import NOT_READ
+from clusterproof.checker.reports.conclusion.answers import Answer, alerts, findings
+from clusterproof.checker.reports.conclusion.gaps import omitted_name
+from clusterproof.checker.reports.diagnostics.diagnostic import Diagnostic, FlawKey, Impact, Level, OtherSubject
+from clusterproof.checker.reports.diagnostics.news import NOT_READ
 from clusterproof.checker.results.codes import CODES, Rank
 from clusterproof.groups import grouped
 from clusterproof.models.kubernetes.api.omissions import Omission, Reason

@@ -11,7 +11,7 @@ from clusterproof.checker.drill.report.words import short_names
 from clusterproof.checker.inputs.clusters.events.catalogue import CHANGE
 from clusterproof.checker.inputs.clusters.facts.named_objects import pods_in
 from clusterproof.checker.mistakes.wording import some_names
-from clusterproof.checker.reports.answers import alerts, findings
+from clusterproof.checker.reports.conclusion.answers import alerts, findings
 from clusterproof.checker.results.mistake import VALIDATION_CODES
 from clusterproof.data_classes import frozen
 from clusterproof.models.kubernetes.api.refs import Ref

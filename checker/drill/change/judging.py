@@ -12,8 +12,8 @@ from clusterproof.checker.drill.result import DrillResult
 from clusterproof.checker.inputs.clusters.events.catalogue import BY_NAME, CHANGE
 from clusterproof.checker.inputs.targets.request import DrillChoice
 from clusterproof.checker.mistakes.notes import Note, Severity
-from clusterproof.checker.reports.answers import Answer, all_findings
-from clusterproof.checker.reports.baseline import Baseline, with_known
+from clusterproof.checker.reports.conclusion.answers import Answer, all_findings
+from clusterproof.checker.reports.conclusion.baseline import Baseline, with_known
 from clusterproof.checker.results.mistake import VALIDATION_CODES
 from clusterproof.groups import grouped
 from clusterproof.models.kubernetes.setup.workloads import bare_name

@@ -31,13 +31,13 @@ from clusterproof.checker.mistakes.changes.comparison import Change
 from clusterproof.checker.mistakes.notes import Severity
 from clusterproof.checker.mistakes.wording import some_names
 from clusterproof.checker.render.escape import printable
-from clusterproof.checker.reports.answers import Answer, all_findings, findings
-from clusterproof.checker.reports.baseline import Baseline, differences
-from clusterproof.checker.reports.comment import Item, Summary
-from clusterproof.checker.reports.gaps import Gap
-from clusterproof.checker.reports.news import News, NewsItem, no_answer
+from clusterproof.checker.reports.conclusion.answers import Answer, all_findings, findings
+from clusterproof.checker.reports.conclusion.baseline import Baseline, differences
+from clusterproof.checker.reports.conclusion.gaps import Gap
+from clusterproof.checker.reports.diagnostics.comment import Item, Summary
+from clusterproof.checker.reports.diagnostics.news import News, NewsItem, no_answer
 from clusterproof.checker.reports.report_files import Report, json_data
-from clusterproof.checker.reports.terminal import Terminal
+from clusterproof.checker.reports.terminal.layout import Terminal
 from clusterproof.groups import grouped
 from clusterproof.wording import counted, duration, listed
 

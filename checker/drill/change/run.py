@@ -39,8 +39,8 @@ from clusterproof.checker.mistakes.changes.deployer_names import lost_by_deploye
 from clusterproof.checker.mistakes.changes.lost_names import LostName, lost_names
 from clusterproof.checker.mistakes.notes import Note
 from clusterproof.checker.mistakes.rules.changes import lost_name, refused_update
-from clusterproof.checker.reports.acceptance import with_accepted
-from clusterproof.checker.reports.answers import Answer, findings
+from clusterproof.checker.reports.conclusion.acceptance import with_accepted
+from clusterproof.checker.reports.conclusion.answers import Answer, findings
 from clusterproof.checker.stages import stage
 from clusterproof.data_classes import frozen
 from clusterproof.models.kubernetes.api import Manifests

@@ -15,7 +15,7 @@ from clusterproof.checker.drill.report.words import cell, outage_text, short_nam
 from clusterproof.checker.drill.result import DrillResult
 from clusterproof.checker.inputs.clusters.events.catalogue import Event
 from clusterproof.checker.mistakes.wording import some_names
-from clusterproof.checker.reports.answers import Answer, is_expected
+from clusterproof.checker.reports.conclusion.answers import Answer, is_expected
 from clusterproof.checker.reports.repository import in_repository
 from clusterproof.groups import grouped
 from clusterproof.models.kubernetes.setup.workloads import bare_name

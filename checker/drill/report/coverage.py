@@ -22,7 +22,7 @@ from clusterproof.checker.inputs.targets.omissions import (
     unit_rows,
 )
 from clusterproof.checker.mistakes.changes.version import is_one_object
-from clusterproof.checker.reports.gaps import Gap, omission_gaps
+from clusterproof.checker.reports.conclusion.gaps import Gap, omission_gaps
 from clusterproof.groups import grouped
 from clusterproof.models.kubernetes.api.omissions import Reason
 from clusterproof.models.kubernetes.setup.workloads import full_name, replicas_of

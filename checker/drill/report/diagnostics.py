@@ -15,9 +15,9 @@ from clusterproof.checker.drill.report.story import diagnosis_of, line_text, rea
 from clusterproof.checker.drill.report.words import cell, short_names, workload_names
 from clusterproof.checker.drill.result import DrillResult
 from clusterproof.checker.inputs.clusters.diffs import diffs_of, quoted_field
-from clusterproof.checker.reports.acceptance import FOR_GOOD
-from clusterproof.checker.reports.answers import Answer
-from clusterproof.checker.reports.diagnostic import Diagnostic, FlawKey, Impact, OtherSubject
+from clusterproof.checker.reports.conclusion.acceptance import FOR_GOOD
+from clusterproof.checker.reports.conclusion.answers import Answer
+from clusterproof.checker.reports.diagnostics.diagnostic import Diagnostic, FlawKey, Impact, OtherSubject
 from clusterproof.checker.results.codes import CODES
 from clusterproof.checker.results.diff import Diff
 from clusterproof.groups import grouped

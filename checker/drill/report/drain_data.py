@@ -12,7 +12,7 @@ from clusterproof.checker.drill.result import NO_ANSWER, OUTAGE
 from clusterproof.checker.drill.rules import drains
 from clusterproof.checker.inputs.clusters.present.factors import Condition, Factor
 from clusterproof.checker.mistakes.rule import Rule
-from clusterproof.checker.reports.answers import Answer
+from clusterproof.checker.reports.conclusion.answers import Answer
 from clusterproof.wording import dashed
 
 EXIT_CODES = {

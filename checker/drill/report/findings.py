@@ -9,8 +9,8 @@ from clusterproof.checker.drill.report.running import is_add_on, urgency
 from clusterproof.checker.drill.result import DrillResult
 from clusterproof.checker.inputs.clusters.events.catalogue import BY_NAME, CHANGE, NODE_FAULTS, Kind
 from clusterproof.checker.inputs.clusters.facts.dependencies.dependency import Dependency, Purpose
-from clusterproof.checker.reports.answers import Answer, findings, is_expected
-from clusterproof.checker.reports.diagnostic import Level
+from clusterproof.checker.reports.conclusion.answers import Answer, findings, is_expected
+from clusterproof.checker.reports.diagnostics.diagnostic import Level
 from clusterproof.checker.results.codes import CODES, Rank
 from clusterproof.data_classes import frozen
 from clusterproof.groups import grouped

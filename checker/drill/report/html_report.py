@@ -21,10 +21,10 @@ from clusterproof.checker.mistakes.wording import MAX_NAMES, some_names
 from clusterproof.checker.render.html.document import Card, Cell, Document, Frame, Snippet, Story, Table
 from clusterproof.checker.render.html.document import Grade as Colour
 from clusterproof.checker.render.maps.service_map import Level, ServiceMap
-from clusterproof.checker.reports import diagnostic
-from clusterproof.checker.reports.acceptance import accepted_lines
-from clusterproof.checker.reports.change_diffs import snippet_of
-from clusterproof.checker.reports.cluster_run import picture_state
+from clusterproof.checker.reports.conclusion.acceptance import accepted_lines
+from clusterproof.checker.reports.diagnostics import diagnostic
+from clusterproof.checker.reports.diagnostics.change_diffs import snippet_of
+from clusterproof.checker.reports.files.cluster_run import picture_state
 from clusterproof.checker.reports.words import command_of
 
 _COLOURS: Mapping[Level, Colour] = {

@@ -17,7 +17,7 @@ from clusterproof.checker.drill.report.story import action_text, caution_of, dia
 from clusterproof.checker.drill.result import DrillResult
 from clusterproof.checker.inputs.clusters.facts.dependencies.dependency import Dependency
 from clusterproof.checker.inputs.clusters.values_to_set import values_to_set
-from clusterproof.checker.reports.answers import all_findings
+from clusterproof.checker.reports.conclusion.answers import all_findings
 from clusterproof.groups import grouped
 from clusterproof.models.kubernetes.api.refs import Ref
 from clusterproof.models.kubernetes.api.written import WrittenObject

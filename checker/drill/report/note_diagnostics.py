@@ -11,7 +11,7 @@ from clusterproof.checker.drill.result import DrillResult
 from clusterproof.checker.inputs.clusters.diffs import diffs_of
 from clusterproof.checker.inputs.targets.omissions import sentence
 from clusterproof.checker.mistakes.notes import Note, Severity
-from clusterproof.checker.reports.diagnostic import Diagnostic, FlawKey, Impact, Level, OtherSubject
+from clusterproof.checker.reports.diagnostics.diagnostic import Diagnostic, FlawKey, Impact, Level, OtherSubject
 from clusterproof.wording import duration
 
 LEVELS = {

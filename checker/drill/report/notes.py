@@ -14,7 +14,7 @@ from clusterproof.checker.inputs.clusters.events.catalogue import Event
 from clusterproof.checker.mistakes.notes import Note, Severity
 from clusterproof.checker.mistakes.wording import filled
 from clusterproof.checker.render.escape import printable
-from clusterproof.checker.reports.answers import Answer, State
+from clusterproof.checker.reports.conclusion.answers import Answer, State
 from clusterproof.checker.reports.repository import in_repository
 from clusterproof.groups import grouped
 

@@ -21,9 +21,9 @@ from clusterproof.checker.drill.rules.table import RULES
 from clusterproof.checker.inputs.targets.omissions import unread_count
 from clusterproof.checker.mistakes.notes import Note, Severity
 from clusterproof.checker.mistakes.wording import some_names
-from clusterproof.checker.reports.answers import all_findings, findings
-from clusterproof.checker.reports.comment import Summary
-from clusterproof.checker.reports.diagnostic import Diagnostic, Level
+from clusterproof.checker.reports.conclusion.answers import all_findings, findings
+from clusterproof.checker.reports.diagnostics.comment import Summary
+from clusterproof.checker.reports.diagnostics.diagnostic import Diagnostic, Level
 from clusterproof.checker.results.codes import Rank
 from clusterproof.data_classes import frozen
 from clusterproof.groups import grouped

@@ -26,8 +26,8 @@ from clusterproof.checker.drill.result import DrillResult
 from clusterproof.checker.drill.rules.table import RULES
 from clusterproof.checker.inputs.targets.omissions import choices, fixtures
 from clusterproof.checker.mistakes.notes import Severity
-from clusterproof.checker.reports.acceptance import accepted_lines
-from clusterproof.checker.reports.diagnostic import (
+from clusterproof.checker.reports.conclusion.acceptance import accepted_lines
+from clusterproof.checker.reports.diagnostics.diagnostic import (
     Diagnostic,
     Level,
     block_lines,
@@ -37,7 +37,7 @@ from clusterproof.checker.reports.diagnostic import (
     named_events,
     wrapped,
 )
-from clusterproof.checker.reports.terminal import PLAIN_WIDTH, Terminal
+from clusterproof.checker.reports.terminal.layout import PLAIN_WIDTH, Terminal
 from clusterproof.groups import grouped
 from clusterproof.wording import limited, listed
 

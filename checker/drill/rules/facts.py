@@ -14,7 +14,7 @@ from clusterproof.checker.inputs.clusters.facts.applications import Application
 from clusterproof.checker.inputs.clusters.present.record import Eviction, Present
 from clusterproof.checker.inputs.targets.request import DrillChoice, Request
 from clusterproof.checker.mistakes.rule import ManifestFacts
-from clusterproof.checker.reports.acceptance import Accepted
+from clusterproof.checker.reports.conclusion.acceptance import Accepted
 from clusterproof.checker.results.contradiction import Contradiction
 from clusterproof.data_classes import frozen
 from clusterproof.models.kubernetes.api import NodeSpec

@@ -10,7 +10,7 @@ from clusterproof.checker.mistakes.rules.reading import (
     QUOTED,
     notes_of_remarks,
 )
-from clusterproof.checker.reports.acceptance import unknown_objects
+from clusterproof.checker.reports.conclusion.acceptance import unknown_objects
 from clusterproof.models.kubernetes.api.refs import PART, Ref
 from clusterproof.models.kubernetes.api.remarks import Flaw
 from clusterproof.models.kubernetes.manifests.errors import one_line

@@ -12,11 +12,11 @@ from clusterproof.checker.overlaps.result import ApplicationResult, Finding
 from clusterproof.checker.overlaps.run import OverlapPlan, OverlapResult
 from clusterproof.checker.overlaps.sweep import is_replicated
 from clusterproof.checker.render.outages.text import outage_lines
-from clusterproof.checker.reports.acceptance import OVERLAP
-from clusterproof.checker.reports.answers import Answer
-from clusterproof.checker.reports.gaps import Gap, omission_gaps
+from clusterproof.checker.reports.conclusion.acceptance import OVERLAP
+from clusterproof.checker.reports.conclusion.answers import Answer
+from clusterproof.checker.reports.conclusion.gaps import Gap, omission_gaps
 from clusterproof.checker.reports.repository import in_repository
-from clusterproof.checker.reports.terminal import PLAIN_WIDTH
+from clusterproof.checker.reports.terminal.layout import PLAIN_WIDTH
 from clusterproof.groups import grouped
 from clusterproof.models.kubernetes.api import Source
 from clusterproof.models.kubernetes.setup.workloads import full_name

@@ -12,9 +12,9 @@ from clusterproof.checker.overlaps.result import ApplicationResult, Finding
 from clusterproof.checker.overlaps.run import OverlapPlan, OverlapResult
 from clusterproof.checker.overlaps.traces import compiled_from
 from clusterproof.checker.render.html.document import Card, Cell, Document, Facts, Grade, Table
-from clusterproof.checker.reports.answers import Answer, State
-from clusterproof.checker.reports.change_diffs import snippet_of
-from clusterproof.checker.reports.trace_story import trace_story
+from clusterproof.checker.reports.conclusion.answers import Answer, State
+from clusterproof.checker.reports.diagnostics.change_diffs import snippet_of
+from clusterproof.checker.reports.files.trace_story import trace_story
 
 _GRADES: Mapping[State, Grade] = {
     "finding": "bad",

@@ -10,9 +10,9 @@ from clusterproof.checker.overlaps.run import OverlapPlan, OverlapResult
 from clusterproof.checker.render.escape import printable
 from clusterproof.checker.render.outages.text import outage_lines, outage_title
 from clusterproof.checker.render.text import execution_lines
-from clusterproof.checker.reports.change_diffs import diff_lines
-from clusterproof.checker.reports.findings import COLUMN, MAX_OBJECTS
-from clusterproof.checker.reports.terminal import Terminal
+from clusterproof.checker.reports.diagnostics.change_diffs import diff_lines
+from clusterproof.checker.reports.diagnostics.findings import COLUMN, MAX_OBJECTS
+from clusterproof.checker.reports.terminal.layout import Terminal
 from clusterproof.wording import listed
 
 

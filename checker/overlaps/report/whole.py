@@ -13,16 +13,16 @@ from clusterproof.checker.overlaps.report.page import overlaps_document, with_pr
 from clusterproof.checker.overlaps.report.screen import screen
 from clusterproof.checker.overlaps.report.words import Row
 from clusterproof.checker.overlaps.run import OverlapResult
-from clusterproof.checker.reports.acceptance import accepted_lines
-from clusterproof.checker.reports.answers import Answer, findings
-from clusterproof.checker.reports.destinations import inputs_of
-from clusterproof.checker.reports.evidence_files import Evidence
-from clusterproof.checker.reports.expected import ExpectedFindings
-from clusterproof.checker.reports.gaps import Gap
-from clusterproof.checker.reports.html_report import check_document
-from clusterproof.checker.reports.output import NOT_WRITTEN
+from clusterproof.checker.reports.conclusion.acceptance import accepted_lines
+from clusterproof.checker.reports.conclusion.answers import Answer, findings
+from clusterproof.checker.reports.conclusion.expected import ExpectedFindings
+from clusterproof.checker.reports.conclusion.gaps import Gap
+from clusterproof.checker.reports.files.destinations import inputs_of
+from clusterproof.checker.reports.files.evidence_files import Evidence
+from clusterproof.checker.reports.files.html_report import check_document
 from clusterproof.checker.reports.report_files import Report
-from clusterproof.checker.reports.terminal import Terminal
+from clusterproof.checker.reports.terminal.layout import Terminal
+from clusterproof.checker.reports.terminal.output import NOT_WRITTEN
 from clusterproof.checker.results.verdict import Verdict
 from clusterproof.data_classes import frozen
 from clusterproof.wording import counted, limited

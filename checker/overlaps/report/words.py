@@ -13,7 +13,7 @@ from clusterproof.checker.overlaps.proofs import workers_of_proof
 from clusterproof.checker.overlaps.result import Finding, Harm, Obstacle, TriedFix
 from clusterproof.checker.overlaps.run import OverlapPlan, OverlapResult
 from clusterproof.checker.overlaps.sweep import Window, is_replicated
-from clusterproof.checker.reports.diagnostic import with_options
+from clusterproof.checker.reports.diagnostics.diagnostic import with_options
 from clusterproof.checker.results.diff import Diff
 from clusterproof.checker.results.verdict import Verdict
 from clusterproof.groups import grouped

@@ -21,7 +21,7 @@ from clusterproof.checker.recovery.scenarios.mixing import failing_mix, with_few
 from clusterproof.checker.recovery.scenarios.stage import SEVERAL, RunVerdicts, Stage
 from clusterproof.checker.recovery.scenarios.starts import Starts
 from clusterproof.checker.recovery.scenarios.written import WrittenCluster, WrittenGroup
-from clusterproof.checker.reports.progress import ProgressLine
+from clusterproof.checker.reports.terminal.progress import ProgressLine
 from clusterproof.checker.results.cell import CellKey, EventCell
 from clusterproof.checker.results.result import PropertyKey, PropertyResult
 from clusterproof.checker.results.scenarios import PlayedScenarios, Skipped

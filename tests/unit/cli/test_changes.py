@@ -17,7 +17,7 @@ from clusterproof.checker.drill.change.run import planned_change
 from clusterproof.checker.drill.simulate.parallel import Runner
 from clusterproof.checker.inputs.targets.request import DrillChoice, Request
 from clusterproof.checker.mistakes.changes.comparison import compare
-from clusterproof.checker.reports.answers import findings
+from clusterproof.checker.reports.conclusion.answers import findings
 
 QUICK = ("--event", "change", "--placements", "0", "--cores", "1")
 WEB, SERVICE = workload(), service()

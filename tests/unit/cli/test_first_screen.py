@@ -12,11 +12,11 @@ from clusterproof import Map, System
 from clusterproof.assumption_kinds import BudgetAssumption, SpecificAssumption
 from clusterproof.checker.inputs.targets.request import Request
 from clusterproof.checker.inputs.targets.subject import Subject
-from clusterproof.checker.reports.evidence_files import Evidence
-from clusterproof.checker.reports.expected import ExpectedFindings
-from clusterproof.checker.reports.first_screen import first_screen
-from clusterproof.checker.reports.report_data import ReportData
-from clusterproof.checker.reports.terminal import Terminal
+from clusterproof.checker.reports.conclusion.expected import ExpectedFindings
+from clusterproof.checker.reports.conclusion.report_data import ReportData
+from clusterproof.checker.reports.files.evidence_files import Evidence
+from clusterproof.checker.reports.terminal.first_screen import first_screen
+from clusterproof.checker.reports.terminal.layout import Terminal
 from clusterproof.checker.results.reasons import Growth, StatesSeen, joined_reasons
 from clusterproof.checker.results.result import CheckResult, Exploration, PropertyResult
 from clusterproof.checker.results.stop_reason import more_seconds_over, seconds_bound, states_bound

@@ -10,11 +10,11 @@ import pytest
 from attrs import evolve
 
 from clusterproof.checker.cli import main
-from clusterproof.checker.reports.answers import Answer, alerts
-from clusterproof.checker.reports.gaps import Gap
-from clusterproof.checker.reports.github import MAX_BYTES, annotation_lines, summary
+from clusterproof.checker.reports.conclusion.answers import Answer, alerts
+from clusterproof.checker.reports.conclusion.gaps import Gap
+from clusterproof.checker.reports.files.github import MAX_BYTES, annotation_lines, summary
 from clusterproof.checker.reports.report_files import Report
-from clusterproof.checker.reports.workflow_log import guarded_log
+from clusterproof.checker.reports.terminal.workflow_log import guarded_log
 
 LOST = Answer(
     name="worker-lost",

@@ -6,8 +6,8 @@ import pytest
 
 from clusterproof.checker.drill.change.ledger import Claim, Footprint, Trees, Use, claims_of, ledger_of
 from clusterproof.checker.render.escape import markdown
-from clusterproof.checker.reports.comment import Summary
-from clusterproof.checker.reports.diagnostic import Diagnostic, Level
+from clusterproof.checker.reports.diagnostics.comment import Summary
+from clusterproof.checker.reports.diagnostics.diagnostic import Diagnostic, Level
 
 
 @pytest.mark.parametrize(

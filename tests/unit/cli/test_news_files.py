@@ -2,8 +2,8 @@
 
 import json
 
-from clusterproof.checker.reports.diagnostic import Diagnostic, Impact, Level
-from clusterproof.checker.reports.news import News, NewsItem, news_json, read_news
+from clusterproof.checker.reports.diagnostics.diagnostic import Diagnostic, Impact, Level
+from clusterproof.checker.reports.diagnostics.news import News, NewsItem, news_json, read_news
 from clusterproof.checker.results.diff import Diff
 
 

@@ -8,8 +8,8 @@ import time
 
 import pytest
 
-from clusterproof.checker.reports import progress
-from clusterproof.checker.reports.progress import ProgressLine
+from clusterproof.checker.reports.terminal import progress
+from clusterproof.checker.reports.terminal.progress import ProgressLine
 from clusterproof.checker.results.result import PropertyResult
 from clusterproof.checker.results.verdict import Verdict
 from clusterproof.checker.search.shared.search_options import Progress

@@ -14,11 +14,11 @@ import jsonschema
 import pytest
 from attrs import evolve
 
-from clusterproof.checker.reports.answers import Answer
-from clusterproof.checker.reports.gaps import Gap
-from clusterproof.checker.reports.junit import junit_text
+from clusterproof.checker.reports.conclusion.answers import Answer
+from clusterproof.checker.reports.conclusion.gaps import Gap
+from clusterproof.checker.reports.files.junit import junit_text
+from clusterproof.checker.reports.files.sarif import SCHEMA, sarif_text
 from clusterproof.checker.reports.report_files import Report
-from clusterproof.checker.reports.sarif import SCHEMA, sarif_text
 
 NASTY = "web <b>&amp;\x1b[31m\x00 ]]> ::error::\n"
 

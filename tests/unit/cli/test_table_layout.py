@@ -2,8 +2,8 @@
 
 import pytest
 
-from clusterproof.checker.reports.table_layout import table_layout
-from clusterproof.checker.reports.terminal import Terminal
+from clusterproof.checker.reports.terminal.layout import Terminal
+from clusterproof.checker.reports.terminal.table_layout import table_layout
 
 EVENTS = ["rollout", "container-crash", "upgrade", "worker-lost", "control-plane-away"]
 CELLS = ["PROVED, but", "PROVED, but", "PROVED, but", "may wait", "PROVED, but"]

@@ -14,7 +14,7 @@ from clusterproof.checker.drill.fixes import search
 from clusterproof.checker.drill.fixes.rules import RULES_BY_NAME
 from clusterproof.checker.drill.simulate import world
 from clusterproof.checker.drill.simulate.world import World
-from clusterproof.checker.reports.progress import ProgressLine
+from clusterproof.checker.reports.terminal.progress import ProgressLine
 from clusterproof.checker.search.simulator.records import OutOfIdsError, StepLimitError
 from clusterproof.checker.search.simulator.simulator import Simulator
 from clusterproof.models.kubernetes.api.pods import REPLACED_ONCE

@@ -22,8 +22,15 @@ from clusterproof.checker.drill.report.words import short_names
 from clusterproof.checker.drill.result import DrillResult
 from clusterproof.checker.drill.rules.table import RULES
 from clusterproof.checker.inputs.clusters.events.catalogue import BY_NAME, EVENTS
-from clusterproof.checker.reports.diagnostic import Diagnostic, Impact, Level, OtherSubject, block_lines, markdown_block
-from clusterproof.checker.reports.terminal import Terminal
+from clusterproof.checker.reports.diagnostics.diagnostic import (
+    Diagnostic,
+    Impact,
+    Level,
+    OtherSubject,
+    block_lines,
+    markdown_block,
+)
+from clusterproof.checker.reports.terminal.layout import Terminal
 from clusterproof.checker.results.codes import CODES
 from clusterproof.models.kubernetes.api import Source
 from clusterproof.models.kubernetes.api.refs import Ref

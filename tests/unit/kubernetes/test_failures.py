@@ -6,7 +6,7 @@ import pytest
 from support.kubernetes.clusters import deployment, running_cluster
 
 from clusterproof.checker.render.phrases import reasons
-from clusterproof.checker.reports.verdict_answers import what_goes_wrong
+from clusterproof.checker.reports.conclusion.verdict_answers import what_goes_wrong
 from clusterproof.checker.results.result import PropertyResult
 from clusterproof.checker.results.trace import Trace, Why
 from clusterproof.models.kubernetes.explain.diagnosis.diagnose import diagnose

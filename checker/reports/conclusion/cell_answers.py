@@ -1,0 +1,105 @@
+"""The answers that a run is judged by. With events, each is about a workload, an event and a property."""
+
+from __future__ import annotations
+
+from collections.abc import Iterator, Mapping, Sequence
+from typing import NamedTuple
+
+from attrs import evolve
+
+from clusterproof.checker.inputs.targets.request import RECOVERY
+from clusterproof.checker.inputs.targets.subject import Subject
+from clusterproof.checker.reports.conclusion.answers import Answer
+from clusterproof.checker.reports.conclusion.verdict_answers import place_of_object, verdict_answer
+from clusterproof.checker.results.cell import SIMULATED, UNCHANGED, EventCell
+from clusterproof.checker.results.contradiction import Contradiction
+from clusterproof.checker.results.reasons import parts_of
+from clusterproof.checker.results.result import CheckResult, PropertyKey, PropertyResult
+from clusterproof.checker.results.trace import Trace
+from clusterproof.checker.results.verdict import FailOn, Verdict, combined
+from clusterproof.groups import grouped
+
+
+class Answered(NamedTuple):
+    """An answer, and the verdict behind it with only the traces that it is about."""
+
+    answer: Answer
+    result: PropertyResult
+
+
+def answers_of(result: CheckResult, subject: Subject, fail_on: FailOn) -> Iterator[Answered]:
+    """The answers of the cells, and of the verdicts that no cell stands for.
+
+    A refuted cell has one for each trace, because users may accept the object of one and not that of another.
+    """
+    by_key = {one.key: one for one in result.properties}
+    for cell in result.cells:
+        if cell.word in (UNCHANGED, SIMULATED):
+            why = UNCHANGED if cell.is_unchanged else cell.why_simulated
+            answer = Answer(name=RECOVERY, about=cell.workload, after=cell.event, state="not checked", text=why)
+            one = PropertyResult(name=RECOVERY, object_name=cell.workload, reason=why, untested=cell.is_unchanged)
+            yield Answered(answer, evolve(one, is_simulated=cell.is_simulated))
+        assert cell.parts or cell.verdict is None, f"{cell.key} does not come from joined_cell"
+        for part in cell.parts:
+            for one in _results_of(part, by_key):
+                yield Answered(_in_cell(one, cell, part, subject, fail_on), one)
+    for one in _outside_cells(result, subject.contradictions):
+        yield Answered(verdict_answer(one, subject, fail_on), one)
+
+
+def _results_of(part: EventCell, by_key: Mapping[PropertyKey, PropertyResult]) -> list[PropertyResult]:
+    found = [
+        evolve(by_key[key], verdict=part.verdict, traces=(trace,))
+        for key in sorted(part.keys)
+        if part.verdict is Verdict.REFUTED
+        for trace in by_key[key].traces
+        if part.key in trace.cells
+    ]
+    name, about = part.keys[0] if part.keys else (RECOVERY, part.workload)
+    return found or [PropertyResult(name=name, object_name=about, verdict=part.verdict, reason=part.reason)]
+
+
+def _in_cell(one: PropertyResult, cell: EventCell, part: EventCell, subject: Subject, fail_on: FailOn) -> Answer:
+    unrelated = {name for trace in one.traces for name in _unrelated(trace, cell.workload, subject)}
+    answer = evolve(verdict_answer(one, subject, fail_on, unrelated), about=cell.workload, after=cell.event)
+    if answer.state != "finding":
+        excuse = cell.excuse if answer.state == "holds" else ""
+        limits = cell.caveats if answer.state == "holds" else ()
+        return evolve(answer, objects=tuple(about for _, about in part.keys), limits=limits, excuse=excuse)
+    file, line = (answer.file, answer.line) if answer.file else place_of_object(cell.workload, subject)
+    return evolve(answer, objects=(cell.workload, one.object_name, *answer.objects), file=file, line=line)
+
+
+def _unrelated(trace: Trace, workload: str, subject: Subject) -> Iterator[str]:
+    """The other workloads that a trace refutes, and their budgets. Who accepts these has not accepted this one."""
+    from clusterproof.checker.inputs.clusters.selecting import selects  # these load the model
+    from clusterproof.models.kubernetes.api.refs import Ref
+    from clusterproof.models.kubernetes.setup.workloads import full_name, workloads_of
+
+    if others := {row for row, _ in trace.cells} - {workload}:
+        yield from others
+        own = [each for manifests in subject.applied for each in workloads_of(manifests) if full_name(each) == workload]
+        budgets = (each for manifests in subject.applied for each in manifests.pod_disruption_budgets)
+        yield from (str(Ref.to(budget)) for budget in budgets if not any(selects(budget, each) for each in own))
+
+
+def _outside_cells(result: CheckResult, contradictions: Sequence[Contradiction]) -> Iterator[PropertyResult]:
+    """The traces that refute no cell, and the other verdicts that are more serious than all cells of their property."""
+    parts = [part for cell in result.cells for part in cell.parts]
+    verdicts = grouped((part.property_name, part.verdict) for part in parts)
+    failed = {(key, part.key) for part in parts if part.verdict is Verdict.REFUTED for key in part.keys}
+    texts = {each.text for each in contradictions}
+    own_verdicts = {(each.about, each.text) for each in contradictions if each.verdict}
+    for one in result.properties:
+        if one.verdict is Verdict.REFUTED and one.traces:
+            if traces := [each for each in one.traces if failed.isdisjoint((one.key, cell) for cell in each.cells)]:
+                yield evolve(one, traces=tuple(traces))
+        elif one.verdict is Verdict.REFUTED:
+            if all(key != one.key for key, _ in failed):
+                yield one
+        elif (one.object_name, one.reason) in own_verdicts or one.code:
+            yield one
+        elif one.is_simulated or (parts and one.reason and texts.issuperset(parts_of(one.reason))):
+            continue  # its cells say so, or the verdict on what is broken now
+        elif (own := verdicts.get(one.name)) is None or combined([*own, one.verdict]) is not combined(own):
+            yield one

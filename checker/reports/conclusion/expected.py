@@ -1,0 +1,155 @@
+"""Findings that fail no check: those that the user accepts, and those of an earlier run."""
+
+from __future__ import annotations
+
+import argparse
+from collections.abc import Callable, Collection, Iterable, Iterator, Sequence
+
+from attrs import evolve
+
+from clusterproof.checker.inputs.targets.subject import Subject
+from clusterproof.checker.reports.conclusion.acceptance import Accepted, DrillNames, accepted_by, with_accepted
+from clusterproof.checker.reports.conclusion.answers import Answer, is_expected
+from clusterproof.checker.reports.conclusion.baseline import (
+    EarlierFindings,
+    differences,
+    in_cells,
+    read_baseline,
+    with_known,
+)
+from clusterproof.checker.reports.conclusion.broken_now import with_broken_now
+from clusterproof.checker.reports.conclusion.cell_answers import Answered, answers_of
+from clusterproof.checker.reports.conclusion.mistakes import JudgedMistake, judged_mistakes
+from clusterproof.checker.reports.conclusion.verdict_answers import objects_of
+from clusterproof.checker.reports.terminal.layout import Terminal
+from clusterproof.checker.results.cell import CellKey
+from clusterproof.checker.results.mistake import VALIDATION_CODES, Consequence, MistakeKey
+from clusterproof.checker.results.result import CheckResult, PropertyResult
+from clusterproof.checker.results.verdict import FailOn, Verdict
+from clusterproof.data_classes import frozen
+from clusterproof.groups import grouped
+
+_WITHOUT_TABLE = (
+    "The baseline does not name the event of each finding, so its findings apply to every event and may hide new ones. "
+    "Write the baseline again with --json."
+)
+_WITHOUT_MISTAKES = (
+    "The baseline does not record such mistakes in the manifests, so they are only warnings. "
+    "Write the baseline again with --json."
+)
+
+
+@frozen(kw_only=True)
+class JudgedResult:
+    """What a result means for a run. The exit code and all outputs come from it."""
+
+    result: CheckResult
+    answered: Sequence[Answered]
+    """With accepted and known findings marked."""
+    earlier: EarlierFindings
+    mistakes: Sequence[JudgedMistake] = ()
+
+    @property
+    def answers(self) -> list[Answer]:
+        """One answer for each key. A finding is expected only if all its traces are."""
+        alike = grouped((each.answer.key, each.answer) for each in self.answered)
+        return [*self._of_mistakes(), *(min(each, key=is_expected) for each in alike.values())]
+
+    def _of_mistakes(self) -> Iterator[Answer]:
+        """The limits of the cells already stand for some mistakes, and a known warning is no finding."""
+        for mistake, answer in self.mistakes:
+            if mistake.consequence is Consequence.FAILS or answer.state in ("warning", "accepted"):
+                yield answer
+
+    @property
+    def verdicts(self) -> list[Verdict | None]:
+        """The verdicts for the exit code."""
+        found = [
+            Verdict.PROVED if is_expected(answer) or answer.is_excused else one.counts_as
+            for answer, one in self.answered
+        ]
+        return [*found, *(Verdict.REFUTED for each in self.mistakes if each.fails)]
+
+    @property
+    def unexpected(self) -> list[PropertyResult]:
+        """The refuted properties, with the traces that are neither accepted nor known."""
+        found = grouped((one.key, one) for answer, one in self.answered if answer.state == "finding")
+        traces = {key: {id(trace) for one in own for trace in one.traces} for key, own in found.items()}
+        return [
+            evolve(found[one.key][0], traces=tuple(each for each in one.traces if id(each) in traces[one.key]))
+            for one in self.result.properties
+            if one.key in found
+        ]
+
+
+@frozen(kw_only=True)
+class ExpectedFindings:
+    """The accepted findings and the baseline of a run."""
+
+    accepted: Sequence[Accepted] = ()
+    earlier: EarlierFindings
+    baseline: Sequence[str] = ()
+    """The files from which the earlier findings were read."""
+    refuted_earlier: Collection[CellKey] | None = None
+    """As `Baseline.refuted`."""
+    since: str = ""
+    """The version that has the earlier findings, after --from."""
+    errors: Collection[object] = ()
+    """The Omissions for the bad objects that it had, too."""
+    mistakes: Collection[MistakeKey] | None = ()
+    """As `Baseline.mistakes`."""
+    is_validated: bool = True
+    """As `Baseline.is_validated`."""
+
+    def marked(self, answers: Iterable[Answer]) -> list[Answer]:
+        """Mark the expected findings as accepted or known."""
+        return [*with_known(with_accepted(answers, self.accepted), self.earlier)]
+
+    def judge(self, result: CheckResult, subject: Subject, fail_on: FailOn = "undetermined") -> JudgedResult:
+        """The answers of a check or a random search. fail_on: as for the exit code."""
+        found = [*answers_of(result, subject, fail_on)]
+        answers = [with_broken_now(each, subject.contradictions, self.accepted) for each in found]
+        earlier = in_cells(self.earlier, self.refuted_earlier, answers)
+        marked = evolve(self, earlier=earlier).marked(answers)
+        answered = [Answered(answer, each.result) for answer, each in zip(marked, found, strict=True)]
+        mistakes = judged_mistakes(subject.mistakes or (), self.accepted, self.mistakes, is_validated=self.is_validated)
+        return JudgedResult(result=result, answered=answered, earlier=earlier, mistakes=mistakes)
+
+    def changes(self, answers: Sequence[Answer], terminal: Terminal, *, complete: bool = True) -> str:
+        """Describe the changes since the baseline; empty without one. complete: see `baseline.differences`."""
+        if not self.baseline:
+            return ""
+        is_vague = self.refuted_earlier is None and any(each.after and each.state == "known" for each in answers)
+        footer = _WITHOUT_TABLE if is_vague else ""
+        warned = {each.name for each in answers if each.state == "warning"}
+        if (self.mistakes is None and warned) or (not self.is_validated and warned.intersection(VALIDATION_CODES)):
+            footer = f"{footer} {_WITHOUT_MISTAKES}".lstrip()
+        summary = differences(answers, self.earlier, self.baseline, complete=complete, footer=footer)
+        return summary.text(terminal, is_whole=True) + "\n"
+
+
+def findings_of(result: CheckResult, subject: Subject) -> EarlierFindings:
+    """The findings of a result, for the comparison with a later version."""
+    return {each.key: each for each, _ in answers_of(result, subject, "refuted") if each.state == "finding"}
+
+
+def expected_findings(
+    subject: Subject, options: argparse.Namespace, known: Callable[[], DrillNames]
+) -> ExpectedFindings:
+    """Read the options, the check file and the manifests. Raises UsageError, so call it before a long search."""
+    accepted, earlier = accepted_of(subject, known), read_baseline(options.baseline)
+    earlier = earlier.for_folders(subject.inputs.folders if subject.inputs else ())
+    return ExpectedFindings(
+        accepted=accepted,
+        earlier=earlier.findings,
+        refuted_earlier=earlier.refuted,
+        mistakes=earlier.mistakes,
+        is_validated=earlier.is_validated,
+        baseline=options.baseline,
+    )
+
+
+def accepted_of(subject: Subject, known: Callable[[], DrillNames]) -> list[Accepted]:
+    """The findings that the user accepts. Raises UsageError."""
+    own = [prop.name for prop in subject.system.properties]
+    return accepted_by(subject.request, objects_of(subject), known, own, is_check=True)

@@ -1,0 +1,381 @@
+"""The answer to "can I lose a node?", with which a report about described nodes begins.
+
+It comes from the cells, so that it claims nothing that one of them contradicts. The margin only adds to a yes.
+"""
+
+from __future__ import annotations
+
+from collections.abc import Iterator, Sequence
+from enum import Enum
+from typing import Any
+
+import attrs
+
+from clusterproof.checker.inputs.targets.request import DUMP, PLACEMENT
+from clusterproof.checker.render.escape import printable
+from clusterproof.checker.render.focus import is_event
+from clusterproof.checker.render.shortages.text import pool_text, resource_name
+from clusterproof.checker.reports.conclusion.broken_now import is_only_broken_now
+from clusterproof.checker.reports.conclusion.report_data import ReportData
+from clusterproof.checker.reports.conclusion.unread import errors_of
+from clusterproof.checker.reports.diagnostics.findings import Finding, findings
+from clusterproof.checker.reports.terminal.layout import Terminal
+from clusterproof.checker.results.cell import MAY_WAIT, NOT_ASKED, UNCHANGED, WORKER_LOST, ZONE_LOST, EventCell
+from clusterproof.checker.results.property_names import CONVERGE
+from clusterproof.checker.results.trace import Trace
+from clusterproof.checker.results.trial import Effect
+from clusterproof.checker.results.verdict import Verdict
+from clusterproof.data_classes import frozen
+from clusterproof.limits import LimitKind
+from clusterproof.wording import capitalized, counted, series, some_of
+
+AS_PLACED = "while the pods are where the dump shows them"
+MAX_NAMES = 3
+_SIZES = {"min": "their smallest size", "max": "their largest size", "written": "their written size"}
+
+
+class CanLose(Enum):
+    """Whether any one worker may be lost. The values are those of `--json`."""
+
+    YES = "yes"
+    YES_BUT = "yes, but"
+    NO = "no"
+    UNKNOWN = "unknown"
+    NOT_ASKED = "not asked"
+
+
+@frozen
+class RoomAnswer:
+    """The first words of a report."""
+
+    can_lose: CanLose
+    sentence: str
+    counted: str
+    """Which pods were counted, and at which size."""
+
+    def lines(self, terminal: Terminal) -> list[str]:
+        """Both sentences, for a terminal."""
+        return [
+            line
+            for each in (self.sentence, self.counted)
+            for line in terminal.row("", printable(terminal.names.sentence(each)), 0)
+        ]
+
+
+def room_answer(outcome: ReportData) -> RoomAnswer | None:
+    """None without events or described nodes, and for a selection of cells that says nothing about a lost worker."""
+    subject = outcome.subject
+    if subject.inputs is None or not (subject.room or subject.request.nodes or subject.inputs.file_of_nodes):
+        return None
+    cells = [each for each in outcome.result.cells if each.event == WORKER_LOST]
+    searched = [each for each in cells if each.word not in (NOT_ASKED, UNCHANGED)]
+    if not subject.request.events or (not searched and _is_partial(outcome)):
+        return None
+    can_lose, words = _answer(outcome, searched)
+    if can_lose is CanLose.NOT_ASKED and any(each.event == ZONE_LOST for each in outcome.result.cells):
+        return None
+    return RoomAnswer(can_lose, f"{capitalized(words)}.", _counted(outcome))
+
+
+def _is_partial(outcome: ReportData) -> bool:
+    is_unchanged = any(each.is_unchanged for each in outcome.result.cells if each.event == WORKER_LOST)
+    return outcome.selects_rows or outcome.subject.part is not None or is_unchanged
+
+
+def _answer(outcome: ReportData, cells: Sequence[EventCell]) -> tuple[CanLose, str]:
+    if counted_loss := _refuted_by_a_sum(outcome):
+        return CanLose.NO, f"it is not safe to lose {counted_loss}, because its pods do not fit on the other nodes"
+    if not outcome.result.cells and any(each.event == WORKER_LOST for each in outcome.subject.capacity):
+        return CanLose.UNKNOWN, "the check ended early, so only the capacity is known, and not whether pods come back"
+    if not cells and not any(each.traces[0].shortage for each in _failures(outcome)):
+        return CanLose.NOT_ASKED, _without_the_question(outcome)
+    broken, refuted = _broken_now(outcome), {cell for e in _failures(outcome) for one in e.traces for cell in one.cells}
+    cells = [each for each in cells if each.workload not in broken or each.key in refuted]
+    if any(each.verdict is Verdict.REFUTED for each in cells) or _failures(outcome):
+        return CanLose.NO, _refusal(outcome, cells)
+    if alone := _input_limit(outcome, LimitKind.ONLY_NODE):
+        return CanLose.NO, alone
+    if doubt := _doubt(outcome, cells):
+        return CanLose.UNKNOWN, f"it is not known whether you can lose {_any_worker(outcome)}, because {doubt}"
+    waiting = [each.workload for each in cells if each.word == MAY_WAIT]
+    if _workers(outcome) == 1 and not _input_limit(outcome, LimitKind.CONTROL_PLANE_NODE):
+        return CanLose.NO, "you cannot lose your only worker, because its pods would wait until the worker returns"
+    if len(waiting) == len(cells):
+        return CanLose.NO, f"after the loss of a worker, {_names(waiting)} may wait until the worker returns"
+    return _approval(outcome, cells, waiting)
+
+
+def _input_limit(outcome: ReportData, kind: LimitKind) -> str:
+    return next((each.as_clause() for each in outcome.subject.input_limits if each.kind is kind), "")
+
+
+def _refuted_by_a_sum(outcome: ReportData) -> str:
+    """The node whose shortage has no trace; empty if there is none."""
+    found = (one for one in outcome.result.properties if one.verdict is Verdict.REFUTED)
+    return next((e.object_name for e in found if e.code == "unschedulable" and e.object_name.startswith("Node/")), "")
+
+
+def _broken_now(outcome: ReportData) -> list[str]:
+    """The workloads that have no answer about a lost worker, because the dump contradicts their proofs."""
+    found = (each for each in outcome.subject.contradictions if WORKER_LOST in each.events)
+    return [
+        *dict.fromkeys(name for each in found for name in (*each.workloads, *([each.about] if each.verdict else ())))
+    ]
+
+
+def _workers(outcome: ReportData) -> int:
+    from clusterproof.checker.inputs.clusters.workers import workers_of  # loads the model
+
+    subject = outcome.subject
+    assert subject.topology is not None
+    return subject.room.workers if subject.room else len(workers_of(subject.topology.nodes))
+
+
+def _any_worker(outcome: ReportData) -> str:
+    return "your only worker" if _workers(outcome) == 1 else f"any one of {counted(_workers(outcome), 'worker')}"
+
+
+def _a_worker(outcome: ReportData) -> str:
+    return _any_worker(outcome) if _workers(outcome) == 1 else f"one of {counted(_workers(outcome), 'worker')}"
+
+
+def _names(workloads: Sequence[str]) -> str:
+    return some_of(dict.fromkeys(workloads), MAX_NAMES)
+
+
+def _without_the_question(outcome: ReportData) -> str:
+    if any(each.event == WORKER_LOST for each in outcome.result.cells):
+        return "the loss of a worker was not checked, because no workload has to run again"
+    return f"the loss of a worker was not checked. To check it, add --event {WORKER_LOST}"
+
+
+# ---------------------------------------------------------------- no
+
+
+def _is_about_the_loss(trace: Trace) -> bool:
+    """Whether a counterexample refutes a cell of the lost worker. One without a cell may still need only that event."""
+    return any(event == WORKER_LOST for _, event in trace.cells) or set(trace.events) <= {WORKER_LOST}
+
+
+def _failures(outcome: ReportData) -> list[Finding]:
+    """The findings that speak against the loss of a worker, accepted or not. What is broken already does not."""
+    refuted, broken = (one for one in outcome.result.properties if one.verdict is Verdict.REFUTED), _broken_now(outcome)
+
+    def counts(trace: Trace) -> bool:
+        is_old = not trace.events and trace.object_name in broken
+        return _is_about_the_loss(trace) and not is_old
+
+    own = (attrs.evolve(one, traces=tuple(filter(counts, one.traces))) for one in refuted)
+    return findings(one for one in own if one.traces)
+
+
+def _refusal(outcome: ReportData, cells: Sequence[EventCell]) -> str:
+    found, request = _failures(outcome), outcome.asked
+    shortages = [each for each in found if each.traces[0].shortage]
+    if shortages:
+        words = _shortage_words(max(shortages, key=_needs_nodes))
+        words += f". There {'are' if len(found) > 2 else 'is'} {_more(len(found) - 1)}" if found[1:] else ""
+    else:
+        refuted = [each for each in cells if each.verdict is Verdict.REFUTED]
+        names = [each.workload for each in refuted] or [name for each in found for name in each.objects]
+        broken = _names([each.property_name for each in found] or [each.property_name for each in refuted])
+        words = f"it is not safe to lose {_a_worker(outcome)}, because {broken} is REFUTED"
+        words += f" for {_names(names)}" if names else ""
+    if request.faults or request.actions:
+        words = f"with the faults and actions that you have named, {words}"
+    new = (trace for one in outcome.judgement.unexpected for trace in one.traces)
+    return words if any(map(_is_about_the_loss, new)) or not found else f"{words} (accepted or known)"
+
+
+def _needs_nodes(finding: Finding) -> bool:
+    return any(each.shortage and each.shortage.like for each in finding.traces)
+
+
+def _more(number: int) -> str:
+    return "another finding" if number == 1 else f"{number} other findings"
+
+
+def _shortage_words(finding: Finding) -> str:
+    trace = finding.traces[0]
+    shortage = trace.shortage
+    assert shortage is not None
+    pods = counted(len(shortage.waiting), "pod")
+    # From any placement but that of a dump, the run is one of those that the scheduler may choose.
+    is_present = trace.run.get("request", {}).get("settings", {}).get(PLACEMENT) == DUMP
+    is_present &= sum(map(is_event, trace.steps)) <= 1  # an earlier drain has moved the pods
+    if not trace.events:
+        lack = f"even before a worker is lost, {pods} {'will' if is_present else 'may'} not fit on any node"
+        return f"{lack}. {_remedy(trace, pool_text(shortage))}"
+    lack = f"{'leaves' if is_present else 'can leave'} {pods} without a node"
+    if shortage.pool and set(shortage.struck) <= set(shortage.pool_nodes):
+        return f"losing a worker of the pool {shortage.pool} {lack}. {_remedy(trace, 'the pool')}"
+    return f"losing a worker {lack}. {_remedy(trace, pool_text(shortage))}"
+
+
+def _remedy(trace: Trace, pool: str) -> str:
+    """The nodes that a shortage needs. Their number is only a lower bound, unless a trial has confirmed it."""
+    from clusterproof.models.kubernetes.explain.catalogue.more_nodes import added_nodes  # loads the model
+
+    shortage, trial = trace.shortage, trace.why.trial if trace.why else None
+    assert shortage is not None
+    if not shortage.like:
+        resources = series(map(resource_name, shortage.resources), "or")
+        return f"No node that {shortage.waiting[0].workload} may use has enough {resources} left"
+    tried = {e.like: e.number for e in added_nodes(trial.changes if trial else ()) if e.like in shortage.pool_nodes}
+    numbers = tried or {shortage.like: shortage.at_least}
+    more = series(_more_nodes(number, like) for like, number in numbers.items())
+    is_enough = bool(tried) and trial is not None and trial.effect is Effect.PROVED
+    return f"{capitalized(pool)} needs {'' if is_enough else 'at least '}{more}"
+
+
+def _more_nodes(number: int, like: str) -> str:
+    return f"one more node like {like}" if number == 1 else f"{number} more nodes like {like}"
+
+
+# ---------------------------------------------------------------- unknown
+
+
+def _doubt(outcome: ReportData, cells: Sequence[EventCell]) -> str:
+    """Why cells without a counterexample are no yes; empty if they are."""
+    subject = outcome.subject
+    if errors_of(subject):
+        return "a part of the manifests was NOT READ"
+    if subject.omits_recovery and CONVERGE not in subject.named:  # the other parts are about other events
+        return f"only {series(subject.named)} was checked, and not whether the pods come back"
+    if not cells:
+        return f"what is broken now leaves no answer for {_names(_broken_now(outcome))}"
+    if open_cells := [each for each in cells if each.verdict is not Verdict.PROVED and not each.found_nothing]:
+        return f"there is no answer for {_names([each.workload for each in open_cells])}"
+    if any(each.found_nothing for each in cells):
+        return "only random scenarios were tried. They found no failure, but that is not a proof"
+    outside = (one for answer, one in outcome.judgement.answered if not answer.after)
+    outside = (one for one in outside if not is_only_broken_now(one.reason, subject.contradictions))
+    if names := [
+        one.object_name if one.code else one.name
+        for one in outside
+        if one.verdict in (Verdict.UNDETERMINED, Verdict.ERROR)
+    ]:
+        return f"there is no answer for {_names(names)}"
+    return ""
+
+
+# ---------------------------------------------------------------- yes
+
+
+def _approval(outcome: ReportData, cells: Sequence[EventCell], waiting: Sequence[str]) -> tuple[CanLose, str]:
+    subject, is_partial = outcome.subject, _is_partial(outcome)
+    margin = subject.room.margin if subject.room else None
+    limits = {limit.kind for each in cells for limit in each.caveats if not limit.is_of_the_input}
+    words = f"you can lose {_any_worker(outcome)}"
+    if is_partial:
+        words = f"for the {counted(len(cells), 'workload')} of this run, {words}"
+    elif _broken_now(outcome):
+        is_partial, words = True, f"for the {counted(len(cells), 'healthy workload')}, {words}"
+    is_as_placed = LimitKind.ONE_PLACEMENT in limits
+    if is_as_placed:
+        words += f" {AS_PLACED}"
+    adders = {limit.about for each in cells for limit in each.caveats if limit.kind is LimitKind.NEW_NODE}
+    adders.update(subject.room.adders_for_others if subject.room else ())
+    if adders:
+        words += f"{',' if is_as_placed else ''} if {series(sorted(adders), 'or')} adds a node"
+    elif margin and margin.percent and not is_partial:
+        words += f", even if resource requests grow by {margin.percent}%"
+        words += "" if margin.in_every_placement or is_as_placed else f" {AS_PLACED}"
+    unsaid = limits - {LimitKind.ONE_PLACEMENT, LimitKind.NEW_NODE}
+    reservations = [*_reservations(outcome, waiting, has_limits=bool(unsaid))]
+    can_lose = (
+        CanLose.YES_BUT if reservations or limits or adders or subject.input_limits or is_partial else CanLose.YES
+    )
+    buts = [*reservations, *_other_failures(outcome)]
+    if exception := _input_limit(outcome, LimitKind.CONTROL_PLANE_NODE):
+        buts.append(exception)
+    return can_lose, f"{words}, but {series(buts)}" if buts else words
+
+
+def _reservations(outcome: ReportData, waiting: Sequence[str], *, has_limits: bool) -> Iterator[str]:
+    """What the loss of a worker may still cost."""
+    if broken := _broken_now(outcome):
+        yield f"what is broken now leaves no answer for {_names(broken)}"
+    if waiting:
+        yield f"{_names(waiting)} may wait until the worker returns"
+    if bare := [each.workload for each in outcome.result.cells if each.workload.startswith("Pod/")]:
+        yield f"nothing replaces {_names(bare)}"
+    if outcome.subject.room and (others := outcome.subject.room.others_without_room):
+        yield f"{_names(others)}, for which the table has no row, may not fit on any node"
+    if has_limits:
+        yield "the caveats below the table apply"
+    if outcome.subject.omitted:
+        yield "a part of the input was not checked"
+
+
+def _other_failures(outcome: ReportData) -> Iterator[str]:
+    """A yes must not look like the answer of a run that fails."""
+    if any(each.fails for each in outcome.judgement.mistakes):
+        yield "the manifests have a MISTAKE"
+    broken = _broken_now(outcome)
+    answers = [each for each in outcome.answers if each.about not in broken]
+    others = [each for each in answers if each.state == "finding" and each.after]
+    if events := dict.fromkeys(each.after for each in others):
+        yield f"{series(events)} {'is' if len(events) == 1 else 'are'} REFUTED"
+    elif any(one.object_name not in broken for one in outcome.judgement.unexpected):
+        yield "something else is REFUTED"
+    elif any(each.state == "no answer" for each in answers):
+        yield "another event has no answer"
+
+
+# ---------------------------------------------------------------- what was counted
+
+
+def _counted(outcome: ReportData) -> str:
+    room, inputs = outcome.subject.room, outcome.subject.inputs
+    assert inputs is not None
+    if room is None and (inputs.applied[0].status.pods or inputs.topology.status.pods):
+        return "The capacity check counts the pods of the checked workloads, and the others that the dump shows."
+    if room is None:
+        return "The capacity check counts only the pods of the manifests."
+    own = counted(room.own_pods, "pod")
+    size = f", with autoscaled workloads at {_SIZES.get(room.size, 'any size')}" if room.size else ""
+    if room.other_pods:
+        others = counted(room.other_pods, "other pod")
+        text = f"The capacity check counts the {own} of the checked workloads{size}, and {others}."
+    elif room.has_placement:
+        text = f"The capacity check counts the {own} of the dump's workloads{size}."
+    else:
+        text = f"The capacity check counts only the {own} of the manifests{size}."
+        text += " To also count the other pods on your nodes, check the running cluster with --live."
+    if inputs.applied[0].status.inventory.lacks_pods:
+        text += " The dump may lack pods of other namespaces."
+    if room.closed:
+        text += f" {_names(room.closed)} {'accepts' if len(room.closed) == 1 else 'accept'} no new pods."
+    return text
+
+
+def room_json(outcome: ReportData, answer: RoomAnswer) -> dict[str, Any]:
+    """The answer, the counts and the margin. The counts are null if the check has not counted the room."""
+    room = outcome.subject.room
+    return {
+        "can_lose_a_worker": answer.can_lose.value,
+        "text": f"{answer.sentence} {answer.counted}",
+        "workers": _workers(outcome),
+        "closed": room and [*room.closed],
+        "own_pods": room and room.own_pods,
+        "other_pods": room and room.other_pods,
+        "size": (room and room.size) or None,
+        "has_placement": room and room.has_placement,
+        "margin": attrs.asdict(room.margin) if room and room.margin else None,
+    }
+
+
+def shortages_json(outcome: ReportData) -> list[dict[str, Any]]:
+    """Each shortage once, with what it strikes, and the nodes that a trial has shown to be enough."""
+    from clusterproof.models.kubernetes.explain.catalogue.more_nodes import added_nodes  # loads the model
+
+    found = []
+    for finding in findings(outcome.result.properties):
+        if finding.traces and (shortage := finding.traces[0].shortage):
+            trials = (each.why.trial for each in finding.traces if each.why and each.why.trial)
+            cure = next((each.changes for each in trials if each.effect is Effect.PROVED), ())
+            enough = [{"like": each.like, "number": each.number} for each in added_nodes(cure)]
+            about = {"events": [*finding.traces[0].events], "objects": [*finding.objects]}
+            found.append({**about, **attrs.asdict(shortage), "enough": enough or None})
+    return found

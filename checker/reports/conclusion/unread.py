@@ -1,0 +1,60 @@
+"""Names the bad objects and the missing sources without which a command has gone on."""
+
+from __future__ import annotations
+
+import sys
+from collections.abc import Iterator
+from typing import TYPE_CHECKING
+
+from clusterproof.checker.inputs.targets.errors import shown
+from clusterproof.checker.inputs.targets.omissions import sentence
+from clusterproof.checker.inputs.targets.subject import Subject
+from clusterproof.checker.reports.conclusion.gaps import Gap
+from clusterproof.checker.results.result import CheckResult
+from clusterproof.wording import limited, listed
+
+if TYPE_CHECKING:
+    from clusterproof.models.kubernetes.api.omissions import Omission
+
+MAX_LINES = 5
+_UNKNOWN_PODS = "The pods of {} are unknown. They may block a drain, or fail to recover."
+
+
+def errors_of(subject: Subject) -> list[Omission]:
+    """What could not be read."""
+    return subject.inputs.errors if subject.inputs else []
+
+
+def unread_lines(subject: Subject, *, is_whole: bool) -> Iterator[str]:
+    """A line for each, which is not wrapped, so that editors and terminals link its place."""
+    texts = [shown(sentence(each)) for each in errors_of(subject)]
+    for text in texts if is_whole else limited(texts, MAX_LINES, "more, shown with -v"):
+        yield f"NOT READ  {text}"
+
+
+def warn_of_unread(subject: Subject) -> None:
+    """Print these lines for a command that only shows a cluster."""
+    for line in unread_lines(subject, is_whole=True):
+        print(line, file=sys.stderr)
+
+
+def unknown_pod_lines(subject: Subject, result: CheckResult) -> list[str]:
+    """The line that names the objects with unknown pods, unless the limit of some answer has done so."""
+    names = _unnamed_objects(subject, result)
+    return [_UNKNOWN_PODS.format(listed(names, MAX_LINES))] if names else []
+
+
+def unknown_pod_gaps(subject: Subject, result: CheckResult) -> Iterator[Gap]:
+    """The same for the reports of CI, with a gap for each object."""
+    for name in _unnamed_objects(subject, result):
+        yield Gap(kind="left out", about=name, text=_UNKNOWN_PODS.format(name), fails=False)
+
+
+def _unnamed_objects(subject: Subject, result: CheckResult) -> list[str]:
+    if not any(each.others for each in subject.applied):
+        return []
+    from clusterproof.checker.inputs.clusters.facts.reach import parts_with_pods
+
+    named = {each.about or each.detail for each in result.shown_caveats}
+    parts = parts_with_pods(subject.applied, subject.request)
+    return [each.name for each in parts if each.is_read and each.name not in named]

@@ -1,0 +1,1 @@
+"""The files of a result, for browsers, for CI and for `replay`."""

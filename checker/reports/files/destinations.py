@@ -1,0 +1,177 @@
+"""Delivers the result of `drill`, `check` or `explore`: to the screen, to files and to GitHub.
+
+A destination that would overwrite an input or another result is refused before the run.
+"""
+
+from __future__ import annotations
+
+import argparse
+import json
+import os
+import sys
+from collections.abc import Iterator, Sequence
+from contextlib import suppress
+from functools import partial
+from pathlib import Path
+
+from attrs import evolve
+
+from clusterproof.checker.atomic_files import write_result
+from clusterproof.checker.inputs.targets.errors import UsageError
+from clusterproof.checker.inputs.targets.live import is_saved_dump
+from clusterproof.checker.inputs.targets.programs import KUSTOMIZE
+from clusterproof.checker.inputs.targets.request import Request
+from clusterproof.checker.reports.diagnostics.news import News, NewsItem, news_json, no_answer, read_news
+from clusterproof.checker.reports.files.github import write_for_github
+from clusterproof.checker.reports.report_files import REPORT_FILES, Report
+from clusterproof.checker.reports.terminal.output import NOT_WRITTEN, is_written
+from clusterproof.wording import dashed
+
+STANDARD_OUTPUT = "-"
+FOLDER_OPTIONS = ("out", "write_fixes", "checkpoint", "resume")
+SOURCE_ENDINGS = (".yaml", ".yml", ".tpl", ".py", "Kustomization")
+"""Helm, kustomize and Python may read such files from anywhere, and do not say which."""
+
+
+def destinations_of(options: argparse.Namespace) -> dict[str, str]:
+    """The requested files, by the name of their option."""
+    given = {name: getattr(options, name, None) for name in REPORT_FILES}
+    return {name: STANDARD_OUTPUT if path == "/dev/stdout" else path for name, path in given.items() if path}
+
+
+def inputs_of(request: Request) -> list[Path]:
+    """The files and folders that an expanded request names."""
+    applied = [choice.object_name for choice in request.actions if choice.action == "apply"]
+    values = request.rendering.values if request.rendering else ()
+    names = (*request.manifests, *applied, *values, request.nodes, request.cluster, request.target.rpartition(":")[0])
+    return [Path(name.removeprefix(KUSTOMIZE)) for name in names if name]
+
+
+def deliver(report: Report, options: argparse.Namespace) -> int:
+    """Print the report, write the requested files, and return the exit code.
+
+    A file that cannot be written is named, the others are still written, and the exit code is not 0. If a file goes
+    to standard output, a program reads it, so the report and the output for GitHub are left out.
+    """
+    destinations = destinations_of(options)
+    is_for_people = STANDARD_OUTPUT not in destinations.values()
+    try:
+        if is_for_people:
+            print(report.text, end="", flush=True)
+    finally:  # also if nobody reads the rest, as in `clusterproof drill | head`
+        for name, where in destinations.items():
+            if not is_written(partial(_write, REPORT_FILES[name].text(report), where)):
+                report = evolve(report, exit_code=report.exit_code or NOT_WRITTEN)
+    if is_for_people:
+        is_written(partial(write_for_github, report))  # the summary only repeats the log
+    return report.exit_code
+
+
+def deliver_failure(message: str, where: str) -> None:
+    """Write the error that has ended a command as its news, so that the comment can say what to correct.
+
+    The inputs are not known by then. So only earlier news are replaced, which would otherwise answer for this run.
+    """
+    from clusterproof.models.kubernetes.manifests.errors import ManifestError
+
+    news = News(items=[NewsItem(diagnostic=no_answer(message.partition("\n")[0]))])
+    with suppress(OSError, UsageError, ManifestError):  # without the file, the comment refers to the log
+        if where != STANDARD_OUTPUT:
+            _refuse_link(Path(where))
+            if Path(where).is_file():
+                read_news(where)
+        _write(news_json(news), where)
+
+
+def _write(text: str, where: str) -> None:
+    if where == STANDARD_OUTPUT:
+        write_to_standard_output(text)
+    else:
+        write_result(Path(where), text)
+
+
+def write_to_standard_output(text: str) -> None:
+    """Print a file for another program. The formats are UTF-8, whatever the terminal is."""
+    with suppress(AttributeError):
+        sys.stdout.reconfigure(encoding="utf-8", errors="backslashreplace")  # type: ignore[union-attr]
+    sys.stdout.write(text)
+
+
+def check_destinations(options: argparse.Namespace, request: Request) -> None:
+    """Raise UsageError if a result cannot be written, or would replace an input or another result."""
+    inputs = [*inputs_of(request), *map(Path, [*options.baseline, options.target or os.devnull])]
+    folders = {name: path for name in FOLDER_OPTIONS if (path := getattr(options, name, None))}
+    for name, path in folders.items():
+        if path == STANDARD_OUTPUT:
+            raise UsageError(f"--{dashed(name)} -: these are several files, so write the name of a folder")
+    files = destinations_of(options)
+    for name in files:
+        if REPORT_FILES[name].needs_earlier and options.earlier is None:
+            raise UsageError(f"--{name} needs an earlier version; add --from REVISION, such as origin/main")
+    if dump := getattr(options, "save_dump", None):
+        files["save-dump"] = dump
+    inside = (each for path in folders.values() for each in Path(path).glob("*"))
+    for each in (*map(Path, (*folders.values(), *files.values())), *inside):
+        _refuse_link(each)
+    taken = {os.path.realpath(path): name for name, path in folders.items()}
+    for name, path in files.items():
+        place = path if path == STANDARD_OUTPUT else os.path.realpath(path)
+        if place in taken and place != os.devnull:
+            where = "standard output" if path == STANDARD_OUTPUT else path
+            raise UsageError(f"--{dashed(taken[place])} and --{name} both write to {where}; give each its own file")
+        taken[place] = name
+        if name == "save-dump" and is_saved_dump(Path(path)) and place not in map(os.path.realpath, inputs):
+            continue
+        problem = "" if path == STANDARD_OUTPUT else next(_problems(path, inputs, folders.get("write_fixes")), "")
+        if problem:
+            raise UsageError(f"--{name} {path}: {problem}; write the name of another file")
+
+
+def _refuse_link(path: Path) -> None:
+    """Raise ManifestError if a repository has a link there, through which a result would replace another file."""
+    if Path(os.path.realpath(path)) != path.absolute():
+        from clusterproof.checker.inputs.repository.isolation.border import refuse_links_out
+
+        refuse_links_out(path)
+
+
+def _problems(name: str, inputs: Sequence[Path], fixes: str | None) -> Iterator[str]:
+    """The reasons why a result must not or cannot be written to a file. Raises OSError."""
+    path = Path(os.path.realpath(name))
+    if path.is_dir() or name.endswith(os.sep):
+        yield "this is a folder"
+    if Path(name).exists() and not Path(name).is_file():  # a device or a pipe
+        return
+    if path.is_file() and _is_input(path, inputs):
+        yield "this file is an input, and the result would replace it"
+    if fixes and path.parent == Path(os.path.realpath(fixes)) and path.suffix == ".yaml":
+        yield "--write-fixes writes the YAML files of this folder"
+    folder = next(each for each in path.parents if each.exists())
+    if not folder.is_dir():
+        yield f"{folder} is not a folder"
+    if not os.access(folder, os.W_OK):
+        yield f"you may not write to {folder}"
+
+
+def _is_input(file: Path, inputs: Sequence[Path]) -> bool:
+    """Whether an existing file is read, or may be. A result of an earlier run is an input only if it is named."""
+    if any(each.is_file() and each.samefile(file) for each in inputs):
+        return True
+    if not file.name.endswith((*SOURCE_ENDINGS, ".json")):
+        return False
+    content = file.read_bytes()
+    if _is_result(content):
+        return False
+    in_folder = any(file.is_relative_to(os.path.realpath(each)) for each in inputs)
+    return in_folder or file.name.endswith(SOURCE_ENDINGS) or b"apiVersion" in content
+
+
+def _is_result(content: bytes) -> bool:
+    """Whether the content is empty, or is a report of an earlier run."""
+    if not content.strip() or content.startswith((b"<?xml ", b"<!doctype html>")):
+        return True
+    try:
+        data = json.loads(content)
+    except (ValueError, RecursionError):
+        return False
+    return isinstance(data, dict) and ("exit_code" in data or "runs" in data or "news" in data)

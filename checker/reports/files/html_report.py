@@ -1,0 +1,330 @@
+"""The result of a command as a page for browsers."""
+
+from __future__ import annotations
+
+import json
+from collections.abc import Callable, Iterator, Mapping, Sequence
+from functools import cache, partial
+
+import attrs
+
+from clusterproof.assumption_kinds import BudgetAssumption
+from clusterproof.checker.inputs.targets.request import Request
+from clusterproof.checker.inputs.targets.resolving import resolve
+from clusterproof.checker.inputs.targets.subject import Preparation, Subject
+from clusterproof.checker.interrupts import was_interrupted
+from clusterproof.checker.render.fixes import fix_rows
+from clusterproof.checker.render.html.document import Card, Cell, Document, Facts, Grade, Snippet, Story, Table
+from clusterproof.checker.render.html.page import page
+from clusterproof.checker.render.phrases import code_rows, reasons, summary_rows
+from clusterproof.checker.render.short_names import ShortNames
+from clusterproof.checker.reports.conclusion.acceptance import accepted_lines
+from clusterproof.checker.reports.conclusion.answers import is_expected
+from clusterproof.checker.reports.conclusion.broken_now import is_only_broken_now
+from clusterproof.checker.reports.conclusion.report_data import ReportData
+from clusterproof.checker.reports.conclusion.room_answer import CanLose, room_answer
+from clusterproof.checker.reports.diagnostics.change_diffs import snippet_of, with_diffs
+from clusterproof.checker.reports.diagnostics.findings import Finding, findings
+from clusterproof.checker.reports.files.trace_story import trace_story
+from clusterproof.checker.reports.files.version import day_of_report, installed_version
+from clusterproof.checker.reports.report_files import Report
+from clusterproof.checker.reports.terminal.capacity import capacity_sentence
+from clusterproof.checker.reports.terminal.event_table import meaning, qualifications, table_rows
+from clusterproof.checker.reports.terminal.first_screen import extent, properties
+from clusterproof.checker.reports.terminal.proof_basis import audit_lines, reductions_by_basis, with_caveats
+from clusterproof.checker.reports.terminal.scenario_lines import scenario_lines
+from clusterproof.checker.reports.words import in_files
+from clusterproof.checker.results.cell import LIMITED, MAY_WAIT, CellKey
+from clusterproof.checker.results.result import CheckResult, PropertyResult
+from clusterproof.checker.results.trace import Trace
+from clusterproof.checker.results.verdict import Verdict, combined
+from clusterproof.checker.search.replay.replay import MAX_RUNS
+from clusterproof.groups import grouped
+from clusterproof.runtime.compiled import Compiled
+from clusterproof.system import Bounds
+from clusterproof.wording import capitalized, counted, listed
+
+MAX_OBJECTS = 4
+MAX_STORIES = 6
+"""The limit for one finding."""
+STORIES_AFTER_CTRL_C = 2
+"""The limit for the whole page then, because each story may need a system of its own."""
+REBUILD_BOUNDS = Bounds(states=3_000, seconds=20.0)
+"""Limits the search for the initial states of another scope, or of a group."""
+
+_POD = "Pod/"
+_GRADES: Mapping[Verdict, Grade] = {
+    Verdict.ERROR: "bad",
+    Verdict.REFUTED: "bad",
+    Verdict.UNDETERMINED: "waiting",
+    Verdict.PROVED: "good",
+}
+"""Verdicts, the worst first."""
+_CELL_GRADES: Mapping[str, Grade] = {
+    **{verdict.value: grade for verdict, grade in _GRADES.items()},
+    LIMITED: "accepted",
+    MAY_WAIT: "accepted",
+}
+
+
+def html_text(report: Report) -> str:
+    """The page of a drill, a check or an exploration."""
+    document = report.document() if report.document else check_document(report.result)
+    if not report.document:  # as in the table, no pod that may never exist stands for the checks without an answer
+        answers = [attrs.evolve(each, about="") if each.about.startswith(_POD) else each for each in report.answers]
+        report = attrs.evolve(report, answers=answers)
+    if report.missing:
+        document = attrs.evolve(
+            document,
+            headline=f"{'Interrupted' if report.is_interrupted else 'Incomplete'}. {document.headline}",
+            grade="waiting" if document.grade == "good" else document.grade,
+            missing=tuple(gap.text for gap in report.missing),
+        )
+    return page(attrs.evolve(document, made=f"{day_of_report()}, clusterproof {installed_version()}".strip()))
+
+
+def check_document(outcome: ReportData) -> Document:
+    """The page of a check or an exploration."""
+    compiled = cache(partial(_compiled, outcome.subject))
+    of_event = cache(partial(_compiled_for_event, outcome.subject))
+
+    def story_of(trace: Trace) -> Story:
+        if outcome.result.cells:
+            story = trace_story(trace, outcome.replay_command(trace), of_event(json.dumps(trace.run["request"])))
+            return attrs.evolve(story, about=listed(trace.shown_objects, MAX_OBJECTS))
+        group, drawn = trace.run.get("request", {}).get("group", ()), trace.run.get("drawn") or {}
+        return trace_story(trace, outcome.replay_command(trace), compiled(tuple(group), tuple(drawn.items())))
+
+    broken = outcome.subject.contradictions
+    found = findings(one for one in outcome.result.properties if not is_only_broken_now(one.reason, broken))
+    found += (Finding(trace.property_name, trace.says, (), (trace,)) for trace in outcome.result.error_traces)
+    repeated = outcome.repeated
+    of_cells = {cell: repeated.get(id(trace), trace) for cell, trace in _traces_of_cells(outcome).items()}
+    traces = (*(trace for finding in found for trace in _shown_traces(finding)), *of_cells.values())
+    stories, untold = _stories([repeated.get(id(each), each) for each in traces], story_of)
+    has_table = outcome.has_table
+    by_answers = has_table or any(each.fails for each in outcome.judgement.mistakes)
+    worst = combined(outcome.judgement.verdicts) if by_answers else outcome.result.verdict
+    headline, subtitle = _headline_of_cells(outcome) if by_answers else _headline(outcome), ""
+    if (answer := room_answer(outcome)) and answer.can_lose is not CanLose.NOT_ASKED:
+        headline, subtitle = answer.sentence, answer.counted
+    subtitle = " ".join(filter(None, (subtitle, *outcome.about_the_input(headline))))
+    names = outcome.terminal.names
+    cards = (
+        *_broken_now_cards(outcome),
+        *_mistake_cards(outcome, failing=True),
+        *(_card(finding, stories, outcome.subject) for finding in found),
+        *_mistake_cards(outcome, failing=False),
+    )
+    return Document(
+        title=f"clusterproof {outcome.command}: {outcome.subject.title}",
+        command=outcome.command_line(),
+        headline=headline,
+        subtitle=subtitle,
+        grade="waiting" if worst is None else _GRADES[worst],
+        table=_event_table(outcome, of_cells, stories) if has_table else _table(outcome.result, stories),
+        heading="What can go wrong",
+        cards=tuple(attrs.evolve(each, facts=_with_short_names(each.facts, names)) for each in cards),
+        facts=_with_short_names((*_facts(outcome), ("Not shown", untold)), names),
+    )
+
+
+def _with_short_names(facts: Facts, names: ShortNames) -> Facts:
+    return tuple((heading, tuple(map(names.sentence, lines))) for heading, lines in facts if lines)
+
+
+def _stories(traces: Sequence[Trace], story_of: Callable[[Trace], Story]) -> tuple[dict[int, Story], tuple[str, ...]]:
+    """The stories by the `id` of their traces, and a line about those that Ctrl-C has left no time for."""
+    wanted, stories = {id(each): each for each in traces}, dict[int, Story]()
+    for key, trace in wanted.items():
+        if len(stories) >= STORIES_AFTER_CTRL_C and was_interrupted():
+            return stories, (f"the steps of {counted(len(wanted) - len(stories), 'counterexample')}, after Ctrl-C",)
+        stories[key] = story_of(trace)
+    return stories, ()
+
+
+def _shown_traces(finding: Finding) -> Sequence[Trace]:
+    """The traces to show for a finding: the first one of each object."""
+    by_object = grouped((each.shown_objects, each) for each in finding.traces)
+    return [first for first, *_ in by_object.values()][:MAX_STORIES]
+
+
+def _traces_of_cells(outcome: ReportData) -> dict[CellKey, Trace]:
+    """The trace that each refuted cell leads to: if possible, one that is neither accepted nor known."""
+    answered = sorted(outcome.judgement.answered, key=lambda each: is_expected(each.answer))
+    traces = grouped(((each.about, each.after), trace) for each, one in answered if each.after for trace in one.traces)
+    return {cell: own[0] for cell, own in traces.items()}
+
+
+def _headline_of_cells(outcome: ReportData) -> str:
+    if mistakes := [each.mistake.objects[0] for each in outcome.judgement.mistakes if each.fails]:
+        also = " Something is refuted, too." if outcome.judgement.unexpected else ""
+        return f"The manifests have a mistake in {listed(dict.fromkeys(mistakes), MAX_OBJECTS)}.{also}"
+    for state, words in (("finding", "Refuted"), ("no answer", "No answer")):
+        found = (each for each in outcome.answers if each.state == state)
+        if names := {f"{each.about} after {each.after}" if each.after else str(each): None for each in found}:
+            return f"{words}: {listed(names, MAX_OBJECTS)}."
+    limits = ", with the caveats below the table" if outcome.has_limits else ""
+    reason = f"{capitalized(outcome.exit_reason)}{limits}"
+    return f"{'; '.join([reason, *outcome.exit_counts])}."
+
+
+def _event_table(outcome: ReportData, traces: Mapping[CellKey, Trace], stories: Mapping[int, Story]) -> Table:
+    """The table of the terminal, with all its rows."""
+
+    def cell_of(key: CellKey, word: str) -> Cell:
+        grade = _CELL_GRADES.get(word, "accepted" if word.startswith(Verdict.REFUTED.value) else "")
+        return Cell(text=word, grade=grade, story=stories.get(id(traces[key])) if key in traces else None)
+
+    events, rows = table_rows(outcome)
+    undecided = (each for each in outcome.result.cells if each.word in ("UNDETERMINED", "ERROR"))
+    by_reason = grouped(dict.fromkeys(((each.word, each.reason), each.workload) for each in undecided).keys())
+    legend = [f"{word}: {listed(names, MAX_OBJECTS)}: {reason}" for (word, reason), names in by_reason.items()]
+    legend += (f"{heading}: {line}" for heading, lines in qualifications(outcome, is_whole=True) for line in lines)
+    return Table(
+        headings=("Workload", *events),
+        rows=tuple(
+            (Cell(text=name), *(cell_of((name, event), word) for event, word in zip(events, words, strict=True)))
+            for _, name, words in rows
+        ),
+        legend=(meaning(outcome), *map(outcome.terminal.names.sentence, legend)),
+    )
+
+
+def _headline(outcome: ReportData) -> str:
+    verdicts = outcome.verdicts_by_property
+    count = {verdict: sum(verdict in found for found in verdicts.values()) for verdict in _GRADES}
+    if not verdicts:
+        return "Nothing was checked."
+    refuted = [name for name, found in verdicts.items() if Verdict.REFUTED in found]
+    if len(refuted) == 1:
+        return f"{refuted[0]} does not hold."
+    if refuted:
+        return f"{len(refuted)} of {properties(len(verdicts))} do not hold."
+    if count[Verdict.ERROR]:
+        return f"{count[Verdict.ERROR]} of {properties(len(verdicts))} ended in an error."
+    if outcome.result.coverage is not None:
+        return "The random search found no counterexample. This is not a proof."
+    if count[Verdict.UNDETERMINED]:
+        return f"Nothing was refuted, and {count[Verdict.UNDETERMINED]} of {properties(len(verdicts))} have no answer."
+    extent = "with the caveats that the table names" if outcome.result.caveats else "whatever happens in this scope"
+    return f"{properties(len(verdicts))} hold{'s' * (len(verdicts) == 1)}, {extent}."
+
+
+def _table(result: CheckResult, stories: Mapping[int, Story]) -> Table:
+    """A row for each property and verdict, the worst first. Properties that were not checked have no row."""
+    groups = grouped(((one.verdict, one.name), one) for one in result.properties if one.verdict is not None)
+    for name in [name for verdict, name in groups if verdict is Verdict.REFUTED]:
+        # One pod refutes the property. Most other names are only kept for pods that might be created.
+        if all(map(_is_of_pod, groups.get((Verdict.UNDETERMINED, name), ()))):
+            groups.pop((Verdict.UNDETERMINED, name), None)
+    ordered = sorted(groups.items(), key=lambda group: list(_GRADES).index(group[0][0]))
+    return Table(
+        headings=("Answer", "Property", "Objects", "Meaning"),
+        rows=tuple(
+            (
+                Cell(text=verdict.value, grade=_GRADES[verdict], story=_first_story(found, stories)),
+                Cell(text=name),
+                Cell(text=_objects(found)),
+                Cell(text=with_caveats(_meaning(found[0]), {each: None for one in found for each in one.caveats})),
+            )
+            for (verdict, name), found in ordered
+        ),
+    )
+
+
+def _is_of_pod(one: PropertyResult) -> bool:
+    return one.object_name.startswith(_POD)
+
+
+def _objects(found: Sequence[PropertyResult]) -> str:
+    """The objects of a row. A search that has not ended does not know which of the possible pods ever exist."""
+    names = ("pods" if one.verdict is Verdict.UNDETERMINED and _is_of_pod(one) else one.object_name for one in found)
+    return listed(dict.fromkeys(names), MAX_OBJECTS)
+
+
+def _first_story(found: Sequence[PropertyResult], stories: Mapping[int, Story]) -> Story | None:
+    return next((stories[id(trace)] for one in found for trace in one.traces if id(trace) in stories), None)
+
+
+def _meaning(one: PropertyResult) -> str:
+    text = one.reason if one.verdict in (Verdict.ERROR, Verdict.UNDETERMINED) else one.doc
+    return " ".join((text or one.doc).split())
+
+
+def _card(finding: Finding, stories: Mapping[int, Story], subject: Subject) -> Card:
+    facts: Facts = (("Expected", (finding.says,)),)
+    code: list[Snippet] = []
+    if finding.traces:
+        rows = [
+            *summary_rows(finding.traces[0]),
+            *reasons(finding.traces[0], brief=True, with_fixes=False),
+            *code_rows(*finding.traces),
+        ]
+        for heading, changes in fix_rows(finding.traces):
+            shown = [with_diffs(change, subject.applied) for change in changes]
+            rows.append((heading, [text for text, _ in shown]))
+            code += (snippet_of(diff) for _, diffs in shown for diff in diffs)
+        facts = tuple((heading.capitalize(), tuple(lines)) for heading, lines in rows)
+    return Card(
+        title=" · ".join(filter(None, [finding.property_name, listed(finding.objects, MAX_OBJECTS)])),
+        facts=facts,
+        code=tuple(code),
+        stories=tuple(stories[id(trace)] for trace in _shown_traces(finding) if id(trace) in stories),
+    )
+
+
+def _broken_now_cards(outcome: ReportData) -> Iterator[Card]:
+    if texts := grouped((each.codes[0], each.text) for each in outcome.subject.contradictions):
+        yield Card(title="Broken now", facts=tuple((code, tuple(own)) for code, own in texts.items()), grade="waiting")
+
+
+def _mistake_cards(outcome: ReportData, *, failing: bool) -> Iterator[Card]:
+    """The unexpected mistakes that fail the run, or the others."""
+    for each in outcome.judgement.mistakes:
+        if each.fails == failing and not is_expected(each.answer):
+            yield Card(
+                title=f"{each.word.capitalize()}: {each.mistake.code} · {each.mistake.objects[0]}",
+                facts=tuple((heading.capitalize(), tuple(lines)) for heading, lines in each.rows if any(lines)),
+                grade="bad" if failing else "waiting",
+            )
+
+
+def _facts(outcome: ReportData) -> Iterator[tuple[str, tuple[str, ...]]]:
+    result, subject = outcome.result, outcome.subject
+    yield "Capacity", tuple(map(capacity_sentence, subject.capacity))
+    yield "Accepted", tuple(accepted_lines(outcome.answers))
+    yield "Scope", tuple(filter(None, [subject.scope]))
+    yield "Unchecked", subject.excused
+    yield "Part", (subject.part.description,) if subject.part else ()
+    yield "Searched", (extent(outcome), *scenario_lines(result), *in_files(result.disk_bytes))
+    yield "Based on", tuple(reductions_by_basis(result))
+    yield "Audit", tuple(audit_lines(result))
+    yield "Assumed", tuple(line for line in result.assumptions if not isinstance(line, BudgetAssumption))
+    yield "Warnings", (*outcome.without_recovery, *outcome.warnings)
+    reasons_of = grouped((one.reason, one.name) for one in result.not_checked)
+    yield "Not checked", tuple(f"{', '.join(dict.fromkeys(names))}: {why}" for why, names in reasons_of.items())
+
+
+def _compiled_for_event(subject: Subject, recorded: str) -> Compiled:
+    """The system of one search or simulation of events. recorded: the request of its traces, as JSON."""
+    own = Request.from_json(json.loads(recorded))
+    scope = attrs.evolve(
+        subject.request,
+        events=(),
+        group=own.group,
+        faults=own.faults,
+        actions=own.actions,
+        settings=own.settings,
+        properties=own.properties,
+    )
+    return Compiled(resolve(scope, Preparation(bounds=REBUILD_BOUNDS, inputs=subject.inputs)).system, max_runs=MAX_RUNS)
+
+
+def _compiled(subject: Subject, group: tuple[str, ...], drawn: tuple[tuple[str, str], ...]) -> Compiled:
+    """The whole system of a trace: the subject's own, that of one of its groups, or another scope of an exploration."""
+    request = subject.request
+    scope = attrs.evolve(request, group=group, settings={**request.settings, **dict(drawn)})
+    is_own = not subject.groups and (scope.group, scope.settings) == (request.group, request.settings)
+    system = subject.system if is_own else resolve(scope, Preparation(bounds=REBUILD_BOUNDS)).system
+    return Compiled(system, max_runs=MAX_RUNS)

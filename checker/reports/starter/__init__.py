@@ -1,0 +1,1 @@
+"""What `clusterproof init` writes and prints."""

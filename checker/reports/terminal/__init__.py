@@ -1,0 +1,1 @@
+"""What a command prints: the first screen, the details of `-v`, and the progress."""

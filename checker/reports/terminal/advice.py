@@ -1,0 +1,196 @@
+"""Suggestions after a check: a few commands, each with its purpose."""
+
+from __future__ import annotations
+
+import shlex
+from collections.abc import Iterator
+from itertools import chain
+
+import attrs
+
+from clusterproof.checker.inputs.targets.request import ALL_EVENTS, DEFAULT_SECONDS, FaultChoice, Request
+from clusterproof.checker.inputs.targets.resolving import is_python
+from clusterproof.checker.inputs.targets.subject import Subject
+from clusterproof.checker.render.escape import printable
+from clusterproof.checker.reports.conclusion.report_data import ReportData
+from clusterproof.checker.reports.terminal.dropped_symmetry import dropped_symmetry
+from clusterproof.checker.reports.words import MANAGED, command_of, file_command
+from clusterproof.checker.results.cell import ZONE_LOST
+from clusterproof.checker.results.reasons import Growth, parts_of
+from clusterproof.checker.results.result import NO_MACHINE_CODE
+from clusterproof.checker.results.stop_reason import FIRST_REFUTATION, StoppedBy, stopped_by
+from clusterproof.checker.results.verdict import Verdict
+from clusterproof.suggested_changes import SuggestedChange
+from clusterproof.wording import series
+
+MAX_COMMANDS = 4
+MORE_WORKERS = 4
+MORE_FAULTS = (
+    ("crash-node", "also check the loss of a node"),
+    ("reboot-node", "also check the reboot of a node"),
+    ("partition-node", "also check a node that loses its network"),
+    ("kill-process", "also check the crash of single processes"),
+)
+
+
+def next_steps(outcome: ReportData, limit: int = MAX_COMMANDS) -> list[tuple[str, str]]:
+    """Useful next commands, each with a reason. The one for events comes first, and takes no other's place."""
+    steps = _after_exploring if outcome.command == "explore" else _steps
+    others = dict(chain(_with_more_workers(outcome), steps(outcome)))
+    if not _stopped_at_first(outcome):  # which the command line leaves out
+        others.pop(outcome.command_line(), None)
+    return [*_with_events(outcome), *list(others.items())[:limit]]
+
+
+def _stopped_at_first(outcome: ReportData) -> bool:
+    return any(FIRST_REFUTATION in parts_of(one.reason) for one in outcome.result.properties)
+
+
+def _with_events(outcome: ReportData) -> Iterator[tuple[str, str]]:
+    """The default faults replace no pod, so they leave the most common flaws untried."""
+    subject = outcome.subject
+    if subject.is_cluster and not subject.request.names_a_question and not outcome.asked.ranges:
+        with_events = attrs.evolve(outcome.asked, events=(ALL_EVENTS,))
+        goal = (
+            "prove recovery from" if outcome.command == "check" else "try random combinations of"
+        )  # each was simulated alone
+        yield command_of(with_events, outcome.command), f"{goal} rollouts, drains and lost nodes"
+
+
+def _after_exploring(outcome: ReportData) -> Iterator[tuple[str, str]]:
+    subject, asked, result = outcome.subject, outcome.asked, outcome.result
+    yield from _with_traces(outcome)
+    if not any(one.verdict is Verdict.REFUTED for one in result.properties):
+        yield command_of(attrs.evolve(asked, bounds={}), "explore", "--profile", "nightly"), "search for 15 minutes"
+        has_search = {each.event for each in result.cells} != {ZONE_LOST}
+        if has_search and not (result.coverage and len(result.coverage.scopes) > 1):
+            yield command_of(asked, "check"), "attempt a proof with an exhaustive search"
+        if not subject.request.events:
+            yield command_of(asked, "explore", "--show", "3"), "show three of the random runs"
+    if subject.is_cluster:
+        yield "clusterproof list", "list all properties, faults and actions"
+
+
+def _without_own_bounds(subject: Subject, asked: Request) -> dict[str, float | None]:
+    """The options that remove the system's own bounds."""
+    own = subject.system.bounds
+    names = {"states": own.states, "depth": own.depth, "memory": own.memory_bytes}
+    return {name: None for name, bound in names.items() if bound is not None and name not in asked.bounds}
+
+
+def _with_traces(outcome: ReportData) -> Iterator[tuple[str, str]]:
+    result, target = outcome.result, outcome.subject.request.target
+    if result.error_traces or any(one.verdict is Verdict.REFUTED and one.traces for one in result.properties):
+        if path := next(iter(outcome.evidence.traces.values()), None):
+            is_shown = all(trace.is_whole for trace in result.traces)
+            yield file_command("replay", path, target), "run the trace again" if is_shown else "see every step"
+            yield file_command("graph", path, target), "draw the trace"
+        else:
+            more = outcome.more if result.cells else ()
+            yield command_of(outcome.asked, outcome.command, *more, "--out", "traces"), "save the traces and pictures"
+
+
+def _with_more_workers(outcome: ReportData) -> Iterator[tuple[str, str]]:
+    """The same command with more workers, if pods need them and the user has not given their number."""
+    asked, result = outcome.asked, outcome.result
+    reasons = (trace.why for one in result.properties if one.verdict is Verdict.REFUTED for trace in one.traces)
+    missing = any(SuggestedChange.of(line).adds_nodes for why in reasons if why for line in why.change)
+    if not missing or asked.nodes or asked.cluster or "workers" in asked.settings or outcome.subject.request.events:
+        return
+    from clusterproof.checker.inputs.clusters.assumed_size import workers_and_zones
+
+    workers = max(MORE_WORKERS, *workers_and_zones(outcome.subject.applied[0]))
+    larger = {**asked.settings, "control_plane": "managed", "workers": str(workers)}
+    yield command_of(attrs.evolve(asked, settings=larger), outcome.command), f"assume {workers} worker nodes"
+
+
+def _with_a_drill(subject: Subject, asked: Request) -> Iterator[tuple[str, str]]:
+    """A drill of the same objects, if they include a Service. It takes only seconds."""
+    if subject.applied and subject.applied[0].services and not is_python(asked.target):
+        size = {key: text for key, text in asked.settings.items() if key in MANAGED}
+        size |= {"control_plane": "managed"} if size else {}
+        target = asked.target if asked.check_file else asked.target or subject.request.target
+        drilled = attrs.evolve(asked, target=target, faults={}, actions=(), properties=(), bounds={}, settings=size)
+        yield command_of(drilled, "drill"), "simulate which Services go down, and for how long"
+
+
+def _with_one_workload(outcome: ReportData) -> Iterator[tuple[str, str]]:
+    """The quick way to try a fix, if the table has other rows."""
+    failing = next((each.about for each in outcome.answers if each.after and each.state == "finding"), "")
+    if failing and not outcome.more and any(each.workload != failing for each in outcome.result.cells):
+        yield outcome.command_line("--workload", shlex.quote(failing)), "check only this workload"
+
+
+def why_so_many(outcome: ReportData) -> list[str]:
+    """What makes the states many, if a property is undecided because a search could not end."""
+    return [*dropped_symmetry(outcome.result), *_what_varies(outcome)]
+
+
+def _what_varies(outcome: ReportData) -> list[str]:
+    result = outcome.result
+    largest = max((one for one in result.explorations if one.varied), key=lambda one: one.states, default=None)
+    if largest is None or all(one.verdict is not Verdict.UNDETERMINED for one in result.properties):
+        return []
+    if outcome.subject.is_cluster:  # the fields of the model would tell its users nothing
+        return ["Each fault, replica and node multiplies the number of states, so fewer make the search faster."]
+    fields = series([str(each) for each in largest.varied], "and")
+    return [printable(f"the states differ most in {fields}; with fewer ids or lower limits, the search ends sooner")]
+
+
+def _steps(outcome: ReportData) -> Iterator[tuple[str, str]]:
+    subject, asked, result = outcome.subject, outcome.asked, outcome.result
+    if NO_MACHINE_CODE in result.diagnostics:
+        yield "pip install numba", "search many times faster"
+    refuted = [one for one in result.properties if one.verdict is Verdict.REFUTED]
+    yield from _with_traces(outcome)
+    decisive = [one for one in result.explorations if not one.first_look]
+    undecided = Verdict.UNDETERMINED in outcome.judgement.verdicts
+    stops, at_the_start = {stopped_by(one.cut) for one in decisive}, stopped_by(subject.incomplete)
+    if any(isinstance(part, Growth) for one in result.properties for part in parts_of(one.reason)):
+        stops = set()
+    if outcome.simulated_count and not undecided:
+        stops = set()  # the limit of these cells says how to search further
+    if result.cells and result.exhaustive and refuted:
+        undecided = False  # only a fix decides the neighbours of a blocked drain
+    if subject.is_cluster and undecided and stops != {StoppedBy.REFUTATION}:  # else an outage is known already
+        yield from _with_a_drill(subject, asked)
+    if _stopped_at_first(outcome):
+        yield command_of(asked), "check the rest, without --stop-at-first"
+    elif StoppedBy.SECONDS in stops:
+        longer = attrs.evolve(asked, bounds={**asked.bounds, "seconds": 3600.0})
+        yield command_of(longer), "search for up to an hour"
+    elif StoppedBy.REFUTATION in stops and undecided:
+        longer = attrs.evolve(asked, bounds={**asked.bounds, "seconds": DEFAULT_SECONDS})
+        yield command_of(longer), "search for the other answers for ten minutes"
+    elif at_the_start not in {None, StoppedBy.OTHER} or stops & {
+        StoppedBy.STATES,
+        StoppedBy.DEPTH,
+        StoppedBy.MEMORY,
+    }:
+        without = attrs.evolve(asked, bounds=_without_own_bounds(subject, asked))
+        if without != asked or stops != {StoppedBy.MEMORY}:  # else the machine had no memory left
+            yield command_of(without), "search without this bound"
+    if not subject.is_cluster:
+        yield command_of(asked, "graph"), "draw the states"
+        yield command_of(asked, "footprint"), "see what each action reads and writes"
+        return
+    if undecided:
+        yield command_of(attrs.evolve(asked, bounds={}), "explore"), "search for counterexamples at random"
+    elif subject.request.events and not refuted:
+        yield from _with_a_drill(subject, asked)
+        yield command_of(attrs.evolve(asked, bounds={}), "explore"), "try random combinations of events"
+    elif not refuted:
+        for name, reason in MORE_FAULTS:
+            if name not in asked.faults:
+                more = attrs.evolve(asked, faults={**asked.faults, name: FaultChoice()})
+                yield command_of(more), reason
+                break
+    if result.cells:
+        yield from _with_one_workload(outcome)
+        return
+    if len(refuted) > 1 and not asked.properties:
+        yield command_of(attrs.evolve(asked, properties=(refuted[0].name,))), "check only this property"
+    size = {key: text for key, text in subject.request.settings.items() if key == "workers"}
+    story = attrs.evolve(asked, faults={}, properties=(), bounds={}, settings={**size, **asked.settings})
+    yield command_of(story, "story"), "see how the pods start"
+    yield "clusterproof list", "list all properties, faults and actions"

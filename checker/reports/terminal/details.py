@@ -1,0 +1,216 @@
+"""The full report for `--verbose`: every trace and verdict, the scope, counts, assumptions and warnings."""
+
+from __future__ import annotations
+
+from collections.abc import Iterable, Iterator, Sequence
+
+from clusterproof.checker.render.escape import printable
+from clusterproof.checker.render.phrases import claim_of
+from clusterproof.checker.render.text import repetition_text, trace_text
+from clusterproof.checker.reports.conclusion.acceptance import accepted_lines
+from clusterproof.checker.reports.conclusion.broken_now import broken_now_lines
+from clusterproof.checker.reports.conclusion.mistakes import mistake_sections
+from clusterproof.checker.reports.conclusion.report_data import ReportData
+from clusterproof.checker.reports.conclusion.unread import unknown_pod_lines
+from clusterproof.checker.reports.terminal.advice import next_steps, why_so_many
+from clusterproof.checker.reports.terminal.coverage_rows import coverage_rows
+from clusterproof.checker.reports.terminal.event_table import event_table, unrecovered_sections
+from clusterproof.checker.reports.terminal.first_screen import extent
+from clusterproof.checker.reports.terminal.layout import Terminal
+from clusterproof.checker.reports.terminal.proof_basis import (
+    audit_lines,
+    between_timers,
+    reductions_by_basis,
+    with_caveats,
+)
+from clusterproof.checker.reports.terminal.scenario_lines import scenario_lines
+from clusterproof.checker.reports.words import in_files
+from clusterproof.checker.results.coverage import PROVES_NOTHING
+from clusterproof.checker.results.reasons import NEVER_GIVEN, NO_CLAIM, joined_reasons, parts_of
+from clusterproof.checker.results.result import CheckResult, PropertyResult
+from clusterproof.checker.results.statistics import statistics_rows
+from clusterproof.checker.results.verdict import Verdict
+from clusterproof.groups import grouped
+from clusterproof.wording import counted, listed, with_object
+
+FACTS_COLUMN = 16
+VERDICT_COLUMN = 16
+MAX_OBJECTS = 4
+MAX_LEFT_OUT = 2
+MAX_UNMERGED = 8
+
+
+def details(outcome: ReportData) -> str:
+    """The full report, for `--verbose`. Refuted properties come first, as on the first screen."""
+    result, terminal = outcome.result, outcome.terminal
+    counts = _counts(outcome) if result.coverage is None else _each_alone(coverage_rows(result, result.coverage))
+    if result.coverage is not None and outcome.subject.request.events:
+        counts = iter([("searched", [extent(outcome), *scenario_lines(result)])])
+    written = [
+        ("wrote", [", ".join(map(str, outcome.evidence.files))]),
+        ("", [outcome.evidence.message, outcome.evidence.warning]),
+    ]
+    statistics = [("functions", statistics_rows(result.statistics)), ("more orders", result.unmerged[:MAX_UNMERGED])]
+    unknown = [("unchecked", each) for each in unknown_pod_lines(outcome.subject, result)]
+    sections = [
+        [_summary(result)],
+        broken_now_lines(outcome.subject.contradictions, outcome.answers, terminal, is_whole=True),
+        *mistake_sections(outcome.judgement.mistakes, terminal, failing=True, is_whole=True),
+        *unrecovered_sections(outcome),
+        *([story] for story in _stories(outcome)),
+        *mistake_sections(outcome.judgement.mistakes, terminal, failing=False, is_whole=True),
+        _verdicts(result, terminal),
+        event_table(outcome),
+        terminal.with_full_names.rows(_each_alone((*outcome.subject.facts, *unknown)), FACTS_COLUMN),
+        terminal.rows([*counts, *written], FACTS_COLUMN),
+        terminal.rows(statistics if outcome.statistics else (), FACTS_COLUMN),
+        _assumptions_and_notes(outcome),
+        _next(outcome),
+        [outcome.exit_line()],
+    ]
+    return "\n\n".join("\n".join(lines) for lines in map(list, sections) if lines) + "\n"
+
+
+def _each_alone(rows: Iterable[tuple[str, str]]) -> Iterator[tuple[str, Iterable[str]]]:
+    return ((heading, [text]) for heading, text in rows)
+
+
+def _summary(result: CheckResult) -> str:
+    verdicts = [one.verdict for one in result.properties if one.verdict is not None]
+    counts = [f"{verdicts.count(each)} {each.value}" for each in Verdict if each in verdicts]
+    counts += [f"{len(result.not_checked)} not checked"] if result.not_checked else []
+    return f"properties, counted for each object: {', '.join(counts) or 'none'}"
+
+
+def _stories(outcome: ReportData) -> Iterator[str]:
+    """The counterexamples, and then the runs that broke nothing, if they were requested."""
+    result, width, names = outcome.result, outcome.terminal.width, outcome.terminal.names
+    for one in result.properties:
+        if one.verdict is Verdict.REFUTED:
+            for trace in one.traces:
+                if first := outcome.repeated.get(id(trace)):
+                    yield repetition_text(trace, first)
+                else:
+                    yield trace_text(trace, outcome.replay_command(trace), width, names=names).rstrip("\n")
+            if not one.traces:
+                yield printable(f"REFUTED {with_object(*one.key)}: {one.reason}")
+    for trace in result.error_traces:
+        yield trace_text(trace, outcome.replay_command(trace), width, names=names).rstrip("\n")
+    for trace in result.coverage.runs if result.coverage is not None else ():
+        yield trace_text(trace, "", width).rstrip("\n")
+
+
+def _verdicts(result: CheckResult, terminal: Terminal) -> Iterator[str]:
+    groups = grouped(((one.name, one.verdict, _explanation(one)), one) for one in result.properties)
+    checked = [key for key in groups if key[1] is not None]
+    column = VERDICT_COLUMN + max((len(name) for name, *_ in groups), default=0) + 3
+    for key in checked:
+        yield from _verdict(groups[key], column, terminal)
+    left_out = [key for key in groups if key[1] is None]
+    if left_out and checked:
+        yield ""
+    for name, _, reason in left_out:
+        objects = listed([one.object_name for one in groups[name, None, reason]], MAX_LEFT_OUT)
+        text = printable(f"{reason}: {objects}" if objects else reason)
+        lines = terminal.row(f"{'not checked':<{VERDICT_COLUMN}}{printable(name)}", text, column)
+        yield from (terminal.paint(line, "dim") for line in lines)
+
+
+def _verdict(group: Sequence[PropertyResult], column: int, terminal: Terminal) -> Iterator[str]:
+    """The verdict, the property and its objects, with the explanation below them."""
+    one = group[0]
+    assert one.verdict is not None
+    word = one.verdict.value
+    objects = printable(listed([each.object_name for each in group], MAX_OBJECTS))
+    lines = terminal.row(f"{word:<{VERDICT_COLUMN}}{printable(one.name)}", objects, column)
+    yield terminal.paint(word, word) + lines[0][len(word) :]
+    yield from lines[1:]
+    for line in terminal.row("", printable(terminal.names.sentence(_explanation(one))), VERDICT_COLUMN + 2):
+        yield terminal.paint(line, "dim" if one.verdict is Verdict.PROVED else "")
+
+
+def _counts(outcome: ReportData) -> Iterator[tuple[str, Iterable[str]]]:
+    result = outcome.result
+    kept = [one for one in result.explorations if one.merged]
+    parts = [
+        counted(result.states, "state"),
+        counted(result.transitions, "transition"),
+        *([f"depth {result.depth}"] if len(kept) < len(result.explorations) else []),
+        f"{result.seconds:.1f} s",
+        f"{result.peak_mib:.0f} MiB",
+        f"engine {result.engine}",
+    ]
+    if len(result.explorations) > 1:
+        parts.insert(0, f"{len(result.explorations)} explorations")
+    whole = "this scope, complete up to reductions" if result.reduced else "all states of this scope"
+    extent = f"not all states: {outcome.cut}".replace("\n", " ") if outcome.cut else whole
+    yield (
+        "searched",
+        [", ".join(parts), extent, *between_timers(result), *in_files(result.disk_bytes), *why_so_many(outcome)],
+    )
+    yield "", [*scenario_lines(result)]
+    if kept:
+        yield "", [f"some orders of steps were left out: {counted(sum(one.states for one in kept), 'state')} kept"]
+    if result.symmetry != "none":
+        without = f"; without merging: up to {counted(result.full_states, 'state')}" if result.full_states else ""
+        yield "", [f"states that differ only in the names of {result.symmetry} were merged{without}"]
+    if result.chance_missed:
+        yield "", [f"states were compared by fingerprint: one was missed with probability {result.chance_missed:.0e}"]
+    yield "based on", reductions_by_basis(result)
+    yield from (("audit", [text]) for text in audit_lines(result))
+    yield "verified", [result.verified]
+
+
+def _assumptions_and_notes(outcome: ReportData) -> Iterator[str]:
+    result = outcome.result
+    unused = _by_component(name for name in result.never_fired if name in outcome.subject.machinery)
+    sections = (
+        ("assumed", outcome.assumed),
+        ("accepted", [*accepted_lines(outcome.answers)]),
+        ("warnings", [*outcome.without_recovery, *outcome.warnings]),
+        ("not covered", result.marks_missing),
+        ("notes", result.diagnostics),
+        ("unused", [unused] if unused else []),  # the actions that never happened, and give no warning
+    )
+    for heading, lines in sections:
+        for number, line in enumerate(lines):
+            head = f"{'' if number else heading:<{FACTS_COLUMN - 2}}- "
+            yield from outcome.terminal.row(
+                head, printable(outcome.terminal.names.sentence(line)), FACTS_COLUMN + 2, indent=2
+            )
+
+
+def _next(outcome: ReportData) -> Iterator[str]:
+    steps, row = next_steps(outcome), outcome.terminal.row
+    column = FACTS_COLUMN + max((len(command) for command, _ in steps), default=0) + 3
+    for number, (command, text) in enumerate(steps):
+        head = f"  {'' if number else 'next':<{FACTS_COLUMN - 2}}{printable(command)}"
+        yield from [head, *row("", text, FACTS_COLUMN + 2)] if column > 80 else row(head, text, column)
+
+
+def _why_not(reason: str) -> str:
+    """Why a property was not checked, in words for people who do not write properties."""
+    words = {NO_CLAIM: "nothing to check", NEVER_GIVEN: "this never occurred"}
+    return joined_reasons(words.get(part, part) for part in parts_of(reason))
+
+
+def _explanation(one: PropertyResult) -> str:
+    """The description of a PROVED property, or the reason for any other verdict."""
+    if one.verdict is Verdict.PROVED:
+        return with_caveats(one.doc, one.caveats)
+    if one.verdict is Verdict.UNDETERMINED and PROVES_NOTHING in parts_of(one.reason):
+        return "no counterexample"
+    if one.verdict is None and one.reason:
+        return _why_not(one.reason)
+    if one.verdict is Verdict.REFUTED and one.traces:
+        broken = dict.fromkeys(
+            f"after {counted(len(trace.steps), 'step')}: {claim_of(trace).rstrip('.')}" for trace in one.traces
+        )
+        return f"false {'; '.join(broken)}"
+    return " ".join((one.reason or one.doc).split())
+
+
+def _by_component(names: Iterable[str]) -> str:
+    """Actions by component; the component is the part before the last dot."""
+    actions = grouped(name.rpartition(".")[::2] for name in names)
+    return "; ".join(f"{component}: {', '.join(own)}" for component, own in actions.items())

@@ -1,0 +1,195 @@
+"""Progress on standard error: a changing line on a terminal, below what was found; elsewhere one line per minute."""
+
+from __future__ import annotations
+
+import shutil
+import sys
+import threading
+from collections.abc import Callable, Iterator, Sequence
+from contextlib import contextmanager, suppress
+from typing import TextIO
+
+from attrs import field
+
+from clusterproof.checker import work_clock
+from clusterproof.checker.check.selection import OnRefuted
+from clusterproof.checker.inputs.targets.errors import shown
+from clusterproof.checker.reports.terminal.layout import Terminal
+from clusterproof.checker.results.capacity import Capacity
+from clusterproof.checker.results.result import PropertyResult
+from clusterproof.checker.search.shared.search_options import Progress
+from clusterproof.checker.stages import listening
+from clusterproof.data_classes import define
+
+QUIET_SECONDS = 60.0
+TERMINAL_SECONDS = 0.5
+PATIENCE_SECONDS = 10.0
+"""Without a terminal, a check that has taken this long names its findings before it ends."""
+
+
+def _now() -> float:
+    return work_clock.now()
+
+
+@define
+class ProgressLine:
+    """Shows the progress of a check, and the properties that it has refuted so far. `close` removes both."""
+
+    stream: TextIO = field(factory=lambda: sys.stderr)
+    started: float = field(factory=_now)
+    shows_findings: bool = True
+    """Whether a terminal shows refuted properties while the search continues."""
+    cells: tuple[int, int] | None = field(init=False, default=None)
+    """With events, the number of cells that are done, and that of all."""
+    _shown: float = field(init=False, factory=_now)
+    _visible: bool = field(init=False, default=False)
+    _refuted: dict[tuple[str, str], PropertyResult] = field(init=False, factory=dict)
+    _unreported: dict[str, None] = field(init=False, factory=dict)
+    _reported: set[str] = field(init=False, factory=set)
+    _lines_above: int = field(init=False, default=0)
+    _capacity: list[Capacity] = field(init=False, factory=list)
+    _stage: str = field(init=False, default="reading")
+    _activity: str = field(init=False, default="searching whether the other properties hold")
+
+    @contextmanager
+    def stages(self) -> Iterator[None]:
+        """Show the stages of a block while time passes. The thread for this ends with it, so that forks are safe."""
+        done = threading.Event()
+
+        def tick() -> None:
+            while not done.wait(TERMINAL_SECONDS / 2):
+                self._show(f"{self._stage}, {self._elapsed()}")
+
+        ticker = threading.Thread(target=tick, daemon=True)
+        ticker.start()
+        try:
+            with listening(self._begin):
+                yield
+        finally:
+            done.set()
+            ticker.join()
+
+    def _begin(self, text: str, is_long: bool) -> None:
+        self._stage = shown(text)
+        if is_long:
+            self._show(f"{self._stage}, {self._elapsed()}", at_once=True)
+
+    def initial_states(self, looked_at: int) -> None:
+        """Report the number of states in the search for initial states."""
+        if looked_at % 64 == 0:
+            self._stage = f"deploying: {looked_at:,} states looked at"
+            self._show(f"{self._stage}, {self._elapsed()}")
+
+    def search(self, progress: Progress) -> None:
+        """Report the progress of the search."""
+        if self._unreported and work_clock.now() - self.started > PATIENCE_SECONDS:
+            self.say(f"REFUTED so far: {', '.join(self._unreported)}; the search goes on")
+            self._reported.update(self._unreported)
+            self._unreported = {}
+        if self._lines_above and self._refuted:
+            self._show(self._text_after_refutation())
+        elif self.cells:
+            self._show(f"searching: {self._cells_done()}{self._elapsed()}")
+        else:
+            states = f": {progress.states:,} states found, {progress.frontier:,} of them still to explore"
+            self._show(f"searching{states if progress.states else ''}, {self._elapsed()}")
+
+    @property
+    def on_refuted(self) -> OnRefuted | None:
+        """The callback that shows refuted properties before the search ends; None if they are not shown."""
+        return self._show_refuted if self.shows_findings and self.stream.isatty() else None
+
+    def note_refuted(self, properties: Sequence[PropertyResult]) -> None:
+        """Name refuted properties in a line of their own, if the search goes on for long."""
+        if self.shows_findings:
+            self._unreported |= dict.fromkeys(one.name for one in properties if one.name not in self._reported)
+
+    def _show_refuted(self, properties: Sequence[PropertyResult]) -> None:
+        self._refuted |= {one.key: one for one in properties}
+        self.preview(self._known_lines)
+        self._show(self._text_after_refutation())
+
+    def capacity(self, found: Capacity) -> None:
+        """Show the answer about capacity at once. On a terminal, it stays until the report takes its place."""
+        from clusterproof.checker.reports.terminal.capacity import capacity_sentence
+
+        if self.stream.isatty():
+            self._capacity.append(found)
+            self.preview(self._known_lines)
+        elif found.is_asked:
+            self.say(capacity_sentence(found))
+
+    def _known_lines(self, terminal: Terminal) -> list[str]:
+        from clusterproof.checker.reports.diagnostics.findings import finding_sections, findings
+        from clusterproof.checker.reports.terminal.capacity import capacity_lines
+
+        found = finding_sections(findings(self._refuted.values()), terminal)
+        sections = [[*capacity_lines(self._capacity, terminal)], *found]
+        return [line for each in sections if each for line in (*each, "")]
+
+    def trying(self, properties: Sequence[PropertyResult]) -> None:
+        """Show the findings on a terminal while their fixes are tried, but not those of the trials."""
+        self._activity = "trying the fixes"
+        if self.on_refuted:
+            self.on_refuted(properties)
+        self.shows_findings = False
+
+    def walks(self, progress: Progress) -> None:
+        """Report the progress of a random search."""
+        self._show(f"exploring at random: {progress.states:,} states seen, {self._elapsed()}")
+
+    def tasks(self, what: str, done: int, of: int) -> None:
+        """Report how many tasks of a drill are done."""
+        self._show(f"{done} of {of} {what} done, {self._elapsed()}")
+
+    def preview(self, lines_for: Callable[[Terminal], Sequence[str]]) -> None:
+        """Show preliminary results above the progress line, as far as they fit on the screen."""
+        size = shutil.get_terminal_size()
+        lines = [line[: size.columns - 1] for line in lines_for(Terminal(size.columns - 1))][: size.lines - 2]
+        self._erase()
+        with suppress(OSError):
+            self.stream.writelines(f"{line}\n" for line in lines)
+            self.stream.flush()
+            self._lines_above, self._shown, self._visible = len(lines), 0.0, True
+
+    def say(self, text: str) -> None:
+        """Print a line that `close` does not remove."""
+        with suppress(OSError):
+            self._erase()
+            print(f"clusterproof: {shown(text)}", file=self.stream, flush=True)
+
+    def _text_after_refutation(self) -> str:
+        return f"{self._activity}, {self._cells_done()}{self._elapsed()} (Ctrl-C ends the search)"
+
+    def _cells_done(self) -> str:
+        return f"{self.cells[0]} of {self.cells[1]} cells done, " if self.cells else ""
+
+    def close(self) -> None:
+        """Remove everything."""
+        self._erase()
+        self._refuted = {}
+
+    def _erase(self) -> None:
+        if self._visible:
+            above = f"\x1b[{self._lines_above}A\x1b[J" if self._lines_above else ""
+            self.stream.write(f"\r\x1b[K{above}")
+            self.stream.flush()
+            self._visible, self._lines_above = False, 0
+
+    def _elapsed(self) -> str:
+        return f"{work_clock.now() - self.started:.0f} s"
+
+    def _show(self, text: str, *, at_once: bool = False) -> None:
+        now = work_clock.now()
+        terminal = self.stream.isatty()
+        if not at_once and now - self._shown < (TERMINAL_SECONDS if terminal else QUIET_SECONDS):
+            return
+        self._shown = now
+        with suppress(OSError):  # progress is optional
+            if terminal:
+                width = shutil.get_terminal_size().columns - 1
+                self.stream.write(f"\r\x1b[K{text[:width]}")
+                self._visible = True
+            else:
+                self.stream.write(f"{text}\n")
+            self.stream.flush()
