@@ -5,11 +5,30 @@ They are strings, so results, JSON and the programs that read them see only the 
 
 from __future__ import annotations
 
+from typing import NamedTuple, Self
+
+
+class ShortForm(NamedTuple):
+    """A few words that stand for a sentence in a list, as in "Assumed: spare nodes of any size (--nodes FILE)"."""
+
+    words: str
+    """They have neither a first capital nor a full stop. A report says equal words once, with all their names."""
+    names: tuple[str, ...] = ()
+    """What takes the place of `{names}` in the words."""
+
 
 class SpecificAssumption(str):
     """An assumption about the user's own objects or nodes, or one that weakens a proof. The first screen shows it."""
 
-    __slots__ = ()
+    __slots__ = ("short",)
+    short: ShortForm | None
+    """What the first screen of a cluster says instead; None if it needs the whole sentence."""
+
+    def __new__(cls, text: str, short: ShortForm | None = None) -> Self:
+        """The sentence, with its short form."""
+        made = super().__new__(cls, text)
+        made.short = short
+        return made
 
 
 class SourceAssumption(SpecificAssumption):

@@ -40,6 +40,8 @@ class Mistake:
     """The file and the line, as reports show them."""
     file: str = ""
     line: int = 0
+    is_for_authors: bool = False
+    """Whether it is a warning about an object of a dump that only the author of its manifest can act on."""
 
     @property
     def about(self) -> str:

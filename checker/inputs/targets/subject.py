@@ -15,6 +15,7 @@ from clusterproof.checker.results.account import Entry
 from clusterproof.checker.results.capacity import Capacity
 from clusterproof.checker.results.contradiction import Contradiction
 from clusterproof.checker.results.mistake import Mistake
+from clusterproof.checker.results.notice import Notice
 from clusterproof.checker.results.stop_reason import (
     INTERRUPTED,
     StopReason,
@@ -73,8 +74,11 @@ class Subject:
     """The result of a few simulated runs, if its search may take long."""
     file_warnings: tuple[str, ...] = ()
     """Warnings about the user's files."""
+    notices: tuple[Notice, ...] = ()
     warnings: tuple[str, ...] = ()
     """The parts of the input that the model ignores."""
+    doubtful: tuple[str, ...] = ()
+    """Those of `warnings` that might change a verdict, so that --strict counts them."""
     mistakes: tuple[Mistake, ...] | None = None
     """The mistakes that need no event; None if it does not ask about recovery, so that none were looked for."""
     contradictions: tuple[Contradiction, ...] = ()
