@@ -65,9 +65,8 @@ class LimitKind(Enum):
     LIKELY_LEADER = (
         Effect.IS_NAMED,
         (
-            "{about} might exit while the API server is down, because it has permission to write Leases and probably "
-            "uses leader election. To tell clusterproof whether it exits, annotate the workload with "
-            'clusterproof/needs: "kubernetes: requests" (it exits) or "kubernetes: nothing" (it keeps running)'
+            "{about} might exit while the API server is down, because it probably uses leader election. Annotate it "
+            'with clusterproof/needs: "kubernetes: requests" (it exits) or "kubernetes: nothing"'
         ),
     )
     UNSEARCHED_EVENT = (
@@ -158,7 +157,7 @@ _OF_THE_INPUT = {
     LimitKind.CONTROL_PLANE_NODE: "the loss of the node {about} was not checked",
     LimitKind.ONLY_NODE: "you cannot lose your only {detail}",
 }
-"""The kinds that hold for a whole input, each with its clause in the last line of a report."""
+"""The kinds that hold for a whole input, each with its few words on the first screen."""
 
 
 @frozen

@@ -25,7 +25,7 @@ from clusterproof.checker.results.stop_reason import StopReason
 from clusterproof.checker.results.verdict import Verdict
 from clusterproof.checker.running.confirming import NOT_CONFIRMED
 from clusterproof.checker.running.joined_properties import with_whole_bound
-from clusterproof.checker.running.joined_searches import found_nothing, is_late
+from clusterproof.checker.running.joined_searches import is_late
 from clusterproof.checker.running.one_search import OneSearch
 from clusterproof.checker.running.phases import Phases
 from clusterproof.checker.running.preparation import preparation_for
@@ -75,7 +75,7 @@ def has_gaps(result: CheckResult) -> bool:
     """Whether a property is left open for another reason than that walks prove nothing, so that the search fails."""
     if result.coverage is None or (is_late(result) and not result.traces):
         return True
-    open_ones = (one for one in result.properties if one.verdict is Verdict.UNDETERMINED and not found_nothing(one))
+    open_ones = (one for one in result.properties if one.verdict is Verdict.UNDETERMINED and not one.found_nothing)
     return any(one.reason == NOT_CONFIRMED or isinstance(one.reason, StopReason) for one in open_ones)
 
 

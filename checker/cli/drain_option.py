@@ -8,7 +8,7 @@ from clusterproof.checker.atomic_files import write_result
 from clusterproof.checker.drill.draining import drain_of
 from clusterproof.checker.drill.outcomes.player import Player
 from clusterproof.checker.drill.planning import planned_drain
-from clusterproof.checker.drill.report.drain_data import drain_answers, drain_exit_code, drain_json
+from clusterproof.checker.drill.report.drain_data import drain_answers, drain_json
 from clusterproof.checker.drill.report.drain_text import drain_text
 from clusterproof.checker.drill.report.json_report import FORMAT
 from clusterproof.checker.drill.report.notes import says
@@ -16,6 +16,7 @@ from clusterproof.checker.drill.rules.present import other_version
 from clusterproof.checker.inputs.targets.errors import UsageError
 from clusterproof.checker.inputs.targets.live import LIVE
 from clusterproof.checker.inputs.targets.request import Request
+from clusterproof.checker.reports.conclusion.deciding import Order, conclude
 from clusterproof.checker.reports.files.destinations import inputs_of
 from clusterproof.checker.reports.report_files import Report
 from clusterproof.checker.reports.terminal.layout import Terminal
@@ -54,13 +55,13 @@ def drain_report(options: argparse.Namespace, request: Request) -> Report:
     drain = drain_of(facts.choice.node, facts, Player(facts.cluster))
     inventory = facts.manifests.status.inventory
     remarks = (*inventory.warnings, *map(says, other_version.notes(facts)))
-    exit_code = drain_exit_code(drain, fails_on_waits=options.fail_on == "waits")
+    answers = [*drain_answers(drain, fails_on_waits=options.fail_on == "waits")]
     terminal = Terminal.of(sys.stdout)
     return Report(
         command="drill",
         result=drain,
-        answers=[*drain_answers(drain, exit_code)],
-        exit_code=exit_code,
+        answers=answers,
+        conclusion=conclude(answers, (), Order.DRILL),
         text=drain_text(drain, terminal, verbose=options.verbose, context=inventory.context, remarks=remarks),
         data=lambda: {"format": FORMAT, "drain": drain_json(drain, inventory.context)},
         inputs=inputs_of(request),

@@ -8,7 +8,7 @@ from textwrap import fill
 
 from clusterproof.checker.inputs.targets.errors import unknown
 from clusterproof.checker.reports.terminal.layout import Terminal
-from clusterproof.checker.results.codes import CODES_OF_CHECKS
+from clusterproof.checker.results.codes import CODES_OF_CHECKS, CODES_OF_REPORTS
 
 
 def explain_codes(codes: Sequence[str]) -> int:
@@ -16,12 +16,13 @@ def explain_codes(codes: Sequence[str]) -> int:
     from clusterproof.checker.drill.reference.entries import entries  # loads the model
 
     width, known = Terminal.of(sys.stdout).width, entries()
+    of_checks = CODES_OF_CHECKS | CODES_OF_REPORTS
 
     def text_of(code: str) -> str:
-        if code in CODES_OF_CHECKS:
-            return fill(f"{code}: {CODES_OF_CHECKS[code]}", width, break_on_hyphens=False)
+        if code in of_checks:
+            return fill(f"{code}: {of_checks[code]}", width, break_on_hyphens=False)
         if code not in known:
-            raise unknown("code", code, [*known, *CODES_OF_CHECKS], "--explain")
+            raise unknown("code", code, [*known, *of_checks], "--explain")
         return known[code].text(width)
 
     print("\n\n".join(map(text_of, codes)))

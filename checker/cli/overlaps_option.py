@@ -13,17 +13,17 @@ from clusterproof.checker.drill.simulate.parallel import Runner
 from clusterproof.checker.inputs.targets.omissions import unread_count
 from clusterproof.checker.inputs.targets.request import Request
 from clusterproof.checker.overlaps.report.files import write_traces
-from clusterproof.checker.overlaps.report.whole import EXIT_CODES, Presentation, joined_reports, overlaps_report
+from clusterproof.checker.overlaps.report.whole import Presentation, joined_reports, overlaps_report
 from clusterproof.checker.overlaps.run import EXAMPLES, Effort, planned_overlaps
 from clusterproof.checker.reports.conclusion.baseline import read_baseline
 from clusterproof.checker.reports.conclusion.expected import ExpectedFindings
+from clusterproof.checker.reports.conclusion.reason import Reason
 from clusterproof.checker.reports.files.destinations import destinations_of, inputs_of
 from clusterproof.checker.reports.files.evidence_files import Evidence
 from clusterproof.checker.reports.report_files import Report
 from clusterproof.checker.reports.terminal.layout import Terminal
 from clusterproof.checker.reports.terminal.progress import ProgressLine
 from clusterproof.checker.reports.words import command_of
-from clusterproof.checker.results.verdict import Verdict
 from clusterproof.checker.running.one_search import OneSearch
 
 
@@ -57,8 +57,8 @@ def searched_overlaps(
     report = overlaps_report(result, how)
     if properties is not None:
         report = joined_reports(report, properties)
-    code = report.exit_code
-    if code == 0 and options.fail_on == "undetermined":  # a search proves nothing
-        code = Verdict.UNDETERMINED.exit_code
-    last = "; ".join(filter(None, (f"exit code {code}: {EXIT_CODES[code]}", unread_count(plan.facts.coverage.omitted))))
-    return attrs.evolve(report, exit_code=code, text=f"{report.text}\n{last}\n")
+    conclusion = report.conclusion
+    if conclusion.passes and options.fail_on == "undetermined":  # a search proves nothing
+        conclusion = conclusion.with_reason(Reason.UNDETERMINED)
+    last = conclusion.exit_line(unread_count(plan.facts.coverage.omitted))
+    return attrs.evolve(report, conclusion=conclusion, text=f"{report.text}\n{last}\n")

@@ -16,16 +16,16 @@ from clusterproof.checker.inputs.clusters.facts.dependencies.dependency import D
 from clusterproof.checker.inputs.targets.request import Request
 from clusterproof.checker.mistakes.notes import Note
 from clusterproof.checker.reports.conclusion.answers import Answer, findings
+from clusterproof.checker.reports.conclusion.deciding import Conclusion, Order, conclude
+from clusterproof.checker.reports.conclusion.gaps import Gap, omission_gaps
+from clusterproof.checker.reports.conclusion.reason import Reason
 from clusterproof.data_classes import frozen
 from clusterproof.groups import grouped
-from clusterproof.models.kubernetes.api import Source
+from clusterproof.models.kubernetes.api import Source, omissions
 from clusterproof.models.kubernetes.api.omissions import Omission
 from clusterproof.models.kubernetes.api.refs import ADDRESS, Ref
 from clusterproof.models.kubernetes.api.written import WrittenObject
 from clusterproof.models.kubernetes.explain.catalogue.target import Evidence
-
-OUTAGE, WRONG_INPUT, NO_ANSWER = 1, 2, 3
-"""The exit codes."""
 
 
 @frozen(kw_only=True)
@@ -177,12 +177,33 @@ class DrillResult:
         return {each.key for each in findings(self.answers) if not each.is_weakness}
 
     @property
+    def gaps(self) -> list[Gap]:
+        """What the answers leave out of the manifests. Only a new refusal counts as one."""
+        needed = (*self.coverage.missing, *self.unrendered)
+        omitted = (each for each in self.coverage.omitted if each.reason is not omissions.Reason.INTERRUPTED)
+        new = [each for each in omitted if each not in self.known_refusals]
+        found = omission_gaps(new, is_strict=self.is_strict, failing=needed)
+        for each in dict.fromkeys(each for each in (*needed, *self.known_refusals) if each not in new):
+            fails = self.is_strict or each in needed
+            found += (
+                evolve(gap, kind="left out", fails=fails, reason=Reason.INCOMPLETE) for gap in omission_gaps([each])
+            )
+        return found
+
+    @cached_property
+    def conclusion(self) -> Conclusion:
+        """Whether the drill passes, and why."""
+        more = {
+            Reason.REFUSED: self.is_refused,
+            Reason.NOTHING_CHECKED: self.is_idle,
+            Reason.INCOMPLETE: self.is_interrupted,
+            Reason.UNCHANGED: self.is_change,
+            Reason.UNTESTED: True,  # if no workload has a row, the rules have still judged the manifests
+        }
+        answers = () if self.coverage.has_only_side_files else self.answers  # then the gap of the main part fails
+        return conclude(answers, self.gaps, Order.DRILL, (reason for reason, holds in more.items() if holds))
+
+    @property
     def exit_code(self) -> int:
-        """2 if Kubernetes would refuse an object or no event can happen, 1 for an outage, 3 if answers are missing."""
-        if self.is_refused or self.is_idle:
-            return WRONG_INPUT
-        if self.failing:
-            return OUTAGE
-        is_open = self.is_interrupted or any(each.state == "no answer" for each in self.answers)
-        is_missing = is_open or (self.is_strict and self.coverage.omitted)
-        return NO_ANSWER if is_missing or self.coverage.missing or self.unrendered else 0
+        """That of its conclusion."""
+        return self.conclusion.exit_code

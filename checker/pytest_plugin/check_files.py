@@ -34,17 +34,18 @@ from clusterproof.checker.reports.conclusion.cell_answers import Answered
 from clusterproof.checker.reports.conclusion.expected import ExpectedFindings, accepted_of
 from clusterproof.checker.reports.conclusion.gaps import Gap, omission_gaps
 from clusterproof.checker.reports.conclusion.mistakes import JudgedMistake, judged_mistakes
+from clusterproof.checker.reports.conclusion.reason import Reason
+from clusterproof.checker.reports.conclusion.report_data import ReportData
 from clusterproof.checker.reports.diagnostics.findings import COLUMN, Finding, findings, repeated_traces
 from clusterproof.checker.reports.files.evidence_files import Evidence, write_flaws
 from clusterproof.checker.reports.terminal.layout import Terminal
 from clusterproof.checker.reports.terminal.progress import ProgressLine
 from clusterproof.checker.reports.terminal.subject_names import short_names_of
 from clusterproof.checker.reports.words import command_of, from_here
-from clusterproof.checker.results.cell import CellKey
 from clusterproof.checker.results.mistake import Consequence
 from clusterproof.checker.results.result import CheckResult, PropertyKey, PropertyResult
 from clusterproof.checker.results.trace import Trace
-from clusterproof.checker.results.verdict import Verdict, combined
+from clusterproof.checker.results.verdict import FailOn, Verdict, combined
 from clusterproof.checker.running.errors import message_and_code
 from clusterproof.checker.running.one_check import OneCheck
 from clusterproof.checker.search.processes.tasks import cores
@@ -68,7 +69,8 @@ class CheckFile(pytest.File):
     """
 
     accepted: Sequence[Accepted] = ()
-    cells: Sequence[CellKey] = ()
+    keys: Sequence[tuple[str, str]] = ()
+    """Its cells or, without events, its properties with their objects."""
     mistakes: Sequence[JudgedMistake] = ()
     _has_warned = False
 
@@ -125,10 +127,13 @@ class CheckFile(pytest.File):
             yield from gap_items(self, [gap])
         if self.request.events:
             yield from self._event_items()
-            return
-        for name, object_name in dict.fromkeys(instance.key for instance in property_instances):
-            shown = f"{name}[{object_name}]" if object_name else name
-            yield PropertyItem.from_parent(self, name=printable(shown), key=(name, object_name))
+        else:
+            self.keys = [*dict.fromkeys(instance.key for instance in property_instances)]
+            for name, object_name in self.keys:
+                shown = f"{name}[{object_name}]" if object_name else name
+                yield PropertyItem.from_parent(self, name=printable(shown), key=(name, object_name))
+        if not self.keys:
+            yield from gap_items(self, [Gap(kind="no answer", about="check", text="Nothing was checked.")])
 
     def _without_object(self, answered: list[str]) -> dict[str, str]:
         """The system of a subject with events has objects only if a property is added to recovery."""
@@ -148,19 +153,24 @@ class CheckFile(pytest.File):
         for each in self.mistakes:
             if each.mistake.consequence is Consequence.FAILS:
                 yield MistakeItem.from_parent(self, name=printable(str(each.answer)), judged=each)
-        self.cells = cells_of(EventPlan.of(self.subject))
-        for workload, event in self.cells:
+        self.keys = cells_of(EventPlan.of(self.subject))
+        for workload, event in self.keys:
             yield EventItem.from_parent(self, name=printable(f"after-{event}[{workload}]"), key=(workload, event))
 
     @cached_property
+    def wanted(self) -> set[tuple[str, str]]:
+        """The keys of the selected tests: by `-k`, by name, or all."""
+        return {item.key for item in self.session.items if isinstance(item, PropertyItem) and item.parent is self}
+
+    @cached_property
     def result(self) -> CheckResult:
-        """The result for the selected tests: by `-k`, by name, or all."""
-        wanted = {item.key for item in self.session.items if isinstance(item, PropertyItem) and item.parent is self}
+        """The result for the selected tests."""
+        wanted = self.wanted
         if self.request.events:
             from clusterproof.checker.recovery.selection import with_only_cells  # noqa: PLC0415
 
             subject = with_only_cells(self.subject, wanted)
-            if len(wanted) < len(self.cells):  # a named property may be about the other cells
+            if len(wanted) < len(self.keys):  # a named property may be about the other cells
                 subject = evolve(subject, named=())
         else:
             subject = with_only_properties(self.subject, {name for name, _ in wanted})
@@ -169,9 +179,16 @@ class CheckFile(pytest.File):
         return check_subject(subject, ProgressLine(), check)[0]
 
     @cached_property
+    def outcome(self) -> ReportData:
+        """The result, as the command line judges it."""
+        fail_on: FailOn = "refuted" if self.request.allow_undetermined else "undetermined"
+        judgement = ExpectedFindings(accepted=self.accepted, earlier={}).judge(self.result, self.subject, fail_on)
+        return ReportData(subject=self.subject, judgement=judgement)
+
+    @property
     def answered(self) -> Sequence[Answered]:
-        """The answers that the command line judges, too."""
-        return ExpectedFindings(accepted=self.accepted, earlier={}).judge(self.result, self.subject).answered
+        """Its answers."""
+        return self.outcome.judgement.answered
 
     @cached_property
     def findings(self) -> Sequence[Finding]:
@@ -229,11 +246,15 @@ class PropertyItem(FileItem):
         """Pass or fail by the verdict. Raises PropertyFailed, and skips properties that were not checked."""
         answered = [each for each in self._answered() if each.result.verdict]
         if not answered:
-            pytest.skip(f"not checked: {next((e.result.reason for e in self._answered()), 'no property is about it')}")
+            why = next((each.result.reason for each in self._answered()), "no property is about it")
+            if self.parent.outcome.conclusion.reason is Reason.NOTHING_CHECKED and self.parent.wanted >= {
+                *self.parent.keys
+            }:
+                raise PropertyFailed(printable(f"{Reason.NOTHING_CHECKED.words}: {why}"))
+            pytest.skip(f"not checked: {why}")
         self._record(answered)
-        allowed = {Verdict.PROVED, *([Verdict.UNDETERMINED] if self.parent.request.allow_undetermined else [])}
         expected = [answer for answer, _ in answered if is_expected(answer) or answer.is_excused]
-        if failed := [one for answer, one in answered if one.verdict not in allowed and answer not in expected]:
+        if failed := [one for answer, one in answered if answer.fails]:
             worst = combined(one.verdict for one in failed)
             raise PropertyFailed("\n".join(self._failure(one) for one in failed if one.verdict is worst))
         if expected:
@@ -241,7 +262,9 @@ class PropertyItem(FileItem):
         self.parent.warn_once()
 
     def _answered(self) -> list[Answered]:
-        return [each for each in self.parent.answered if each.result.key == self.key]
+        """Its own answers. A failure that has no test of its own fails them all."""
+        answered, keys = self.parent.answered, self.parent.keys
+        return [e for e in answered if e.result.key == self.key or (e.answer.fails and e.result.key not in keys)]
 
     def _record(self, answered: Sequence[Answered]) -> None:
         """Keep the most serious verdict for reports. pytest-xdist sends no subclass of `str`."""
@@ -296,7 +319,7 @@ class EventItem(PropertyItem):
         def is_own(answer: Answer) -> bool:
             if answer.after:
                 return (answer.about, answer.after) == self.key
-            return answer.state in ("finding", "no answer")
+            return answer.fails
 
         return [each for each in self.parent.answered if is_own(each.answer)]
 

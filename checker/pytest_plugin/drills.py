@@ -2,8 +2,8 @@
 
 from __future__ import annotations
 
-from collections.abc import Iterator
-from functools import cached_property
+from collections.abc import Collection, Iterator
+from functools import cached_property, partial
 from typing import Any
 
 import pytest
@@ -11,6 +11,7 @@ import pytest
 from clusterproof.checker.drill.change.judging import with_weaknesses
 from clusterproof.checker.drill.model.outcome import Outcome
 from clusterproof.checker.drill.planning import planned_drill
+from clusterproof.checker.drill.report.coverage import gaps_of
 from clusterproof.checker.drill.report.story import action_text, line_text
 from clusterproof.checker.drill.report.words import cell, circumstances
 from clusterproof.checker.drill.result import DrillResult
@@ -18,7 +19,7 @@ from clusterproof.checker.drill.run import DrillPlan
 from clusterproof.checker.drill.simulate.parallel import Runner
 from clusterproof.checker.inputs.clusters.events.catalogue import Event
 from clusterproof.checker.inputs.targets.request import Request
-from clusterproof.checker.pytest_plugin.items import FileItem, gap_items
+from clusterproof.checker.pytest_plugin.items import ConclusionItem, FileItem, gap_items
 from clusterproof.checker.render.escape import printable
 from clusterproof.checker.reports.conclusion.gaps import omission_gaps
 from clusterproof.checker.reports.terminal.progress import ProgressLine
@@ -54,6 +55,18 @@ def drill_items(parent: pytest.File, request: Request) -> Iterator[pytest.Item]:
         for event in events:
             name = printable(f"{event.name}[{service}]")
             yield DrillItem.from_parent(parent, name=name, drill=drill, service=service, event=event)
+    cells = {(service, event.name) for service in drill.plan.services for event in events}
+    failures = partial(_other_failures, drill, cells)
+    yield ConclusionItem.from_parent(parent, name="conclusion[drill]", failures=failures, group=str(parent.path))
+
+
+def _other_failures(drill: _Drill, cells: Collection[tuple[str, str]]) -> Iterator[str]:
+    """What fails the drill besides its cells and its gaps, such as an error that needs no event."""
+    result = drill.result
+    failing = [each for each in result.answers if each.fails]
+    yield from (printable(f"{each}: {each.text}") for each in failing if (each.about, each.name) not in cells)
+    if not (result.conclusion.passes or failing or any(each.fails for each in result.gaps)):
+        yield result.conclusion.exit_line(*(printable(each.text) for each in gaps_of(result)))
 
 
 class DrillItem(FileItem):
@@ -70,12 +83,12 @@ class DrillItem(FileItem):
         if self.event not in result.events:
             pytest.skip("the event tells nothing that the others do not")
         own = [each for each in result.answers if (each.about, each.name) == (self.service, self.event.name)]
-        answer = next((each for each in own if each.state in ("finding", "no answer")), own[0])
+        answer = next((each for each in own if each.fails), own[0])
         if answer.state == "not checked":
             pytest.skip(printable(answer.text))
         if answer.is_weakness:
             pytest.xfail(printable(answer.text))
-        if answer.state in ("finding", "no answer"):
+        if answer.fails:
             row = result.complete_rows[self.service]
             raise PropertyFailed("\n".join(self._lines(result, row.outcomes[self.event.name])))
 

@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from collections.abc import Iterable, Iterator
+from collections.abc import Callable, Iterable, Iterator
 from pathlib import Path
 from typing import Any
 
@@ -43,3 +43,17 @@ class GapItem(FileItem):
         if self.gap.fails:
             pytest.fail(printable(self.gap.text), pytrace=False)
         pytest.skip(printable(self.gap.text))
+
+
+class ConclusionItem(FileItem):
+    """Fails if the command would, and no other test of the file stands for the reason."""
+
+    def __init__(self, *, failures: Callable[[], Iterable[str]], group: str, **options: Any) -> None:
+        super().__init__(**options)
+        self.failures = failures
+        self.stay_in(group)
+
+    def runtest(self) -> None:
+        """Fail with the lines of these failures."""
+        if lines := [*self.failures()]:
+            pytest.fail("\n".join(lines), pytrace=False)

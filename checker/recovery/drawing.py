@@ -49,7 +49,7 @@ from clusterproof.checker.running.errors import message_and_code
 from clusterproof.checker.running.fix_trials import NotTried, trial_of
 from clusterproof.checker.running.joined_groups import in_requested_order
 from clusterproof.checker.running.joined_properties import joined
-from clusterproof.checker.running.joined_searches import found_nothing, joined_searches
+from clusterproof.checker.running.joined_searches import joined_searches
 from clusterproof.checker.running.one_search import OneSearch
 from clusterproof.checker.running.random_trials import NO_TIME
 from clusterproof.checker.running.simulation import Simulation
@@ -102,7 +102,7 @@ def _with_scenarios(result: CheckResult, written: WrittenSearch) -> CheckResult:
     cut, properties = quoting("", PROVES_NOTHING), result.properties
     if was_interrupted():
         cut = INTERRUPTED
-        properties = tuple(attrs.evolve(one, reason=cut) if found_nothing(one) else one for one in properties)
+        properties = tuple(attrs.evolve(one, reason=cut) if one.found_nothing else one for one in properties)
     exploration = Exploration(states=0, transitions=played.steps, stuttering=0, depth=0, seconds=0.0, cut=cut)
     result = attrs.evolve(result, coverage=coverage, scenarios=played, explorations=(*result.explorations, exploration))
     assumptions = tuple(each for each in result.assumptions if each not in written.followed_waits)

@@ -13,7 +13,6 @@ from clusterproof.checker.recovery.questions import asks_for_convergence
 from clusterproof.checker.recovery.room.growth import OTHER_MACHINE
 from clusterproof.checker.reports.terminal.capacity import shortage_sentence
 from clusterproof.checker.results.cell import MAY_WAIT
-from clusterproof.checker.results.reasons import Counted
 from clusterproof.checker.results.result import CheckResult, PropertyResult
 from clusterproof.checker.results.verdict import Verdict
 from clusterproof.properties.workloads import CONVERGE
@@ -64,6 +63,6 @@ def _verdict(
     waiting = ([pod.pods.name for pod in order.without_room] for each in own for order in each.bad_orders)
     if all(plan.may_get_other_machines(each, [event]) for each in waiting):
         verdict, why = Verdict.UNDETERMINED, OTHER_MACHINE
-    reason = Counted(f"{shortage_sentence(counted.capacity, loss)} {why}")
+    reason = f"{shortage_sentence(counted.capacity, loss)} {why}"
     about = f"{counted.capacity.unit.capitalize()}/{loss.name}"
     yield PropertyResult(name=CONVERGE, object_name=about, verdict=verdict, reason=reason, code="unschedulable")

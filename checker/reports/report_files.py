@@ -11,8 +11,10 @@ from typing import TYPE_CHECKING, Any
 from attrs import evolve
 
 from clusterproof.checker.reports.conclusion.answers import Answer, alerts, all_findings
+from clusterproof.checker.reports.conclusion.deciding import Conclusion
 from clusterproof.checker.reports.conclusion.gaps import Gap
-from clusterproof.checker.reports.diagnostics.comment import Item, Summary, conclusion, item_of, warning_items
+from clusterproof.checker.reports.conclusion.reason import Reason
+from clusterproof.checker.reports.diagnostics.comment import Item, Summary, item_of
 from clusterproof.checker.reports.diagnostics.diagnostic import Level
 from clusterproof.checker.reports.diagnostics.news import News, NewsItem, news_json, no_answer
 from clusterproof.data_classes import frozen
@@ -29,10 +31,12 @@ class Report:
     command: str
     """The name of the command."""
     result: Any
-    """The DrillResult of a drill, or the Outcome of a check or a random search."""
+    """The DrillResult of a drill, or the ReportData of a check or a random search."""
     answers: Sequence[Answer]
     """An answer for each property and object, or for each event and Service."""
-    exit_code: int = 0
+    conclusion: Conclusion
+    headline: str = ""
+    """The first line of a check of a cluster."""
     text: str = ""
     """The report for the terminal."""
     data: Callable[[], Mapping[str, Any]] = dict
@@ -54,14 +58,24 @@ class Report:
     """Returns the comment if there is no `summary`; default: a list of the findings."""
     news: Callable[[], News] = News
     """Returns what is new, after --from."""
-    own_reason: str = ""
-    """The command's words for `why_no_answer`."""
 
     @property
-    def why_no_answer(self) -> str:
-        """Why a run without findings cannot deny that there are some; empty if it can."""
-        is_open = self.exit_code or any(gap.fails for gap in self.missing)
-        return self.own_reason or ("the result is incomplete" if is_open else "")
+    def exit_code(self) -> int:
+        """The exit code of the command."""
+        return self.conclusion.exit_code
+
+    @property
+    def title(self) -> str:
+        """The heading in a comment or on GitHub. A run without an answer does not deny that there are findings."""
+        reason, count = self.conclusion.reason, len(alerts(self.answers))
+        if self.headline:
+            answer = self.headline.removesuffix(".")
+        elif not count and (self.exit_code or reason is Reason.ALLOWED):
+            answer = f"no answer, because {(reason if self.exit_code else Reason.UNDETERMINED).words}"
+        else:
+            answer = counted(count, "finding") if count else "no findings"
+            answer += f", and {Reason.INCOMPLETE.words}" if self.missing else ""
+        return f"clusterproof {self.command}: {answer}"
 
     @property
     def missing(self) -> list[Gap]:
@@ -120,13 +134,11 @@ def comment_text(report: Report) -> str:
     """The differences if there is something to compare with, and otherwise the findings."""
     if report.comment is not None and report.summary is None:
         return report.comment().markdown()
-    found = alerts(report.answers)
     plain = Summary(
-        headline=f"clusterproof {report.command}: {conclusion(len(found), 'finding', report.why_no_answer)}.",
+        headline=f"{report.title}.",
         items=[
-            *(item_of("finding", each) for each in found),
+            *(item_of("finding", each) for each in alerts(report.answers)),
             *(Item(each.kind, each.text) for each in report.missing if each.fails),
-            *warning_items(report.answers),
             *(Item("caveat", each.text) for each in report.limits),
         ],
         footer=" ".join(gap.text for gap in report.missing[:1] if not gap.fails),
@@ -138,7 +150,8 @@ def news_text(report: Report) -> str:
     """The file of --news. Whatever has failed the run, the file has an error, so that no failure goes unmentioned."""
     news = report.news()
     if report.exit_code and all(each.diagnostic.level is not Level.ERROR for each in news.items):
-        reason = f"The {report.command} has no answer, because {report.why_no_answer} (exit code {report.exit_code})"
+        why = report.conclusion.reason.words
+        reason = f"The {report.command} has no answer, because {why} (exit code {report.exit_code})"
         news = evolve(news, items=[*news.items, NewsItem(diagnostic=no_answer(reason))])
     return news_json(news)
 
@@ -153,6 +166,7 @@ def json_data(report: Report) -> dict[str, Any]:
     data = {
         **report.data(),
         "exit_code": report.exit_code,
+        "conclusion": report.conclusion.reason.code,
         "interrupted": report.is_interrupted,
         "incomplete": [gap.text for gap in report.missing],
     }

@@ -4,7 +4,7 @@ from collections.abc import Iterable, Iterator
 from enum import Enum
 from typing import Any
 
-from clusterproof.assumption_kinds import DetailLine
+from clusterproof.assumption_kinds import DetailLine, ShortForm, SpecificAssumption
 from clusterproof.checker.results.codes import UNANSWERED
 from clusterproof.data_classes import frozen
 from clusterproof.groups import grouped
@@ -32,10 +32,14 @@ class Exemption(Enum):
     ONLY_NODE = "The loss of the only node is not checked for {names}, unless you name the event worker-lost."
     IDLE = "No known pod is subject to {names}."
 
-    @property
-    def is_told_elsewhere(self) -> bool:
-        """Whether a caveat or a warning of the first screen says the same, so that only -v has its sentence."""
-        return self in (Exemption.UNKNOWN_OWNER, Exemption.MAY_WAIT, Exemption.ONLY_NODE, Exemption.IDLE)
+
+_NOT_CHECKED = {
+    Exemption.NO_ROLLOUT: "the rollout of {names}",
+    Exemption.JOB: "Jobs ({names})",
+    Exemption.BARE_POD: "pods that nothing replaces ({names})",
+    Exemption.UNKNOWN_KIND: "any pods of {names}",
+}
+"""Their words on the first screen. A caveat, a warning or the list of what may wait tells the other exemptions."""
 
 
 @frozen
@@ -55,8 +59,9 @@ def exempt_lines(entries: Iterable[Entry]) -> Iterator[str]:
     used = grouped((each.answer, each) for each in entries)
     for exemption in Exemption:
         for why, names in grouped((each.why, each.about) for each in used.get(exemption, ())).items():
-            line = exemption.value.format(names=some_of(sorted({*names})), why=why)
-            yield DetailLine(line) if exemption.is_told_elsewhere else line
+            own = tuple(sorted({*names}))
+            line, words = exemption.value.format(names=some_of(own), why=why), _NOT_CHECKED.get(exemption)
+            yield SpecificAssumption(line, ShortForm(words, own)) if words else DetailLine(line)
 
 
 def account_json(entries: Iterable[Entry]) -> list[dict[str, Any]]:

@@ -402,6 +402,14 @@ CODES_OF_CHECKS = {
     ONLY_NODE: "You have named the event worker-lost, and the cluster has no other node that is up.",
 }
 """The codes that no drill has, each with its explanation."""
+DOUBTFUL_INPUT, DOUBTFUL_CHECK, STRICT, EXCEPTION = "doubtful-input", "doubtful-check", "strict", "exception"
+CODES_OF_REPORTS = {
+    DOUBTFUL_INPUT: "A file probably has a mistake, or the model ignores something in it that may change a verdict.",
+    DOUBTFUL_CHECK: "The check may test less than you expect, for example because a fault never happened.",
+    STRICT: "Nothing is REFUTED, but --strict counts a warning, an unread part, or a caveat that weakens a proof.",
+    EXCEPTION: "An action or a property has raised an exception, or two searches contradict each other.",
+}
+"""The same for the codes that name no cause, and so cannot be accepted."""
 ACCEPTABLE = (
     *(each.name for each in _CODES if each.title and each.name != UNKNOWN_CAUSE),
     "no-prestop",

@@ -9,9 +9,8 @@ import attrs
 
 from clusterproof.checker.results.cell import EventCell, joined_cell
 from clusterproof.checker.results.contradiction import Contradiction
-from clusterproof.checker.results.coverage import PROVES_NOTHING
 from clusterproof.checker.results.property_names import CONVERGE, DRAIN
-from clusterproof.checker.results.reasons import joined_reasons, parts_of
+from clusterproof.checker.results.reasons import joined_reasons
 from clusterproof.checker.results.result import CheckResult, PropertyResult
 from clusterproof.checker.results.verdict import Verdict
 from clusterproof.groups import grouped
@@ -21,18 +20,18 @@ def with_contradictions(result: CheckResult, found: Sequence[Contradiction]) -> 
     """The result in which all that these concern is UNDETERMINED at best."""
     if not found:
         return result
-    reasons = {cell.key: [each.text for each in found if each.concerns(*cell.key)] for cell in result.cells}
+    by_cell = {cell.key: [each for each in found if each.concerns(*cell.key)] for cell in result.cells}
     parts = (part for cell in result.cells for part in cell.parts)
-    of_cells = grouped((key, text) for part in parts for key in part.keys for text in reasons[part.key])
-    of_drains = [each.text for each in found if each.only_drains]
+    of_cells = grouped((key, each) for part in parts for key in part.keys for each in by_cell[part.key])
+    of_drains = [each for each in found if each.only_drains]
 
     def limited(one: PropertyResult) -> PropertyResult:
-        texts = [*of_cells.get(one.key, ()), *(of_drains if one.name == DRAIN else ())]
+        own = [*of_cells.get(one.key, ()), *(of_drains if one.name == DRAIN else ())]
         if not result.cells:
-            texts += (each.text for each in found if each.concerns(one.object_name, ""))
-        return _without_proof(one, texts)
+            own += (each for each in found if each.concerns(one.object_name, ""))
+        return _without_proof(one, [each.text for each in own], own)
 
-    cells = (cell_without_proof(each, reasons[each.key]) for each in result.cells)
+    cells = (cell_without_proof(e, [each.text for each in by_cell[e.key]], by_cell[e.key]) for e in result.cells)
     properties = (*map(limited, result.properties), *(_own_verdict(each) for each in found if each.verdict))
     return attrs.evolve(result, cells=tuple(cells), properties=properties)
 
@@ -40,22 +39,24 @@ def with_contradictions(result: CheckResult, found: Sequence[Contradiction]) -> 
 Judged = TypeVar("Judged", PropertyResult, EventCell)
 
 
-def _without_proof(one: Judged, texts: Sequence[str]) -> Judged:
+def _without_proof(one: Judged, texts: Sequence[str], broken: Sequence[Contradiction]) -> Judged:
     if not texts or one.verdict not in (Verdict.PROVED, Verdict.UNDETERMINED):
         return one
-    has_passed = one.verdict is Verdict.PROVED or PROVES_NOTHING in parts_of(one.reason)
-    reason = joined_reasons([*texts, "" if has_passed else one.reason])
-    return attrs.evolve(one, verdict=Verdict.UNDETERMINED, reason=reason)
+    doubt = "" if one.verdict is Verdict.PROVED or one.found_nothing else one.reason
+    only = () if doubt else tuple(dict.fromkeys(broken))
+    return attrs.evolve(one, verdict=Verdict.UNDETERMINED, reason=joined_reasons([*texts, doubt]), broken_now=only)
 
 
-def cell_without_proof(cell: EventCell, texts: Sequence[str]) -> EventCell:
+def cell_without_proof(cell: EventCell, texts: Sequence[str], broken: Sequence[Contradiction] = ()) -> EventCell:
     """A cell that was only simulated, or of which nothing was asked, has no parts."""
     if not texts:
         return cell
     parts = cell.parts or [attrs.evolve(cell, verdict=Verdict.UNDETERMINED, reason="", keys=())]
-    return joined_cell(cell.key, (_without_proof(each, texts) for each in parts))
+    return joined_cell(cell.key, (_without_proof(each, texts, broken) for each in parts))
 
 
 def _own_verdict(found: Contradiction) -> PropertyResult:
     name = DRAIN if found.only_drains else CONVERGE
-    return PropertyResult(name=name, object_name=found.about, verdict=found.verdict, reason=found.text)
+    return PropertyResult(
+        name=name, object_name=found.about, verdict=found.verdict, reason=found.text, broken_now=(found,)
+    )

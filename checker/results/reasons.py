@@ -27,12 +27,6 @@ class Hint(str):
     __slots__ = ()
 
 
-class Counted(str):
-    """The part that tells a shortage of capacity which counting has found, and no trace shows."""
-
-    __slots__ = ()
-
-
 class Raised(str):
     """The part that tells an exception of the specification. It keeps what is needed to make its trace."""
 
@@ -80,3 +74,8 @@ def _in_one_text(parts: Sequence[str]) -> str:
 def parts_of(reason: str) -> tuple[str, ...]:
     """The parts of a reason. A plain text, such as one from a file, is one part."""
     return reason.parts if isinstance(reason, _Joined) else (reason,) if reason else ()
+
+
+def without_counts(reason: str) -> str:
+    """The reason without its number of states, so that reports can tell equal reasons once."""
+    return joined_reasons(part for part in parts_of(reason) if not isinstance(part, StatesSeen))

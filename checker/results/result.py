@@ -9,9 +9,10 @@ import attrs
 
 from clusterproof.checker.results.audit import Audit, SecondOpinion, Ticking
 from clusterproof.checker.results.cell import EventCell
-from clusterproof.checker.results.coverage import Coverage
+from clusterproof.checker.results.contradiction import Contradiction
+from clusterproof.checker.results.coverage import PROVES_NOTHING, Coverage
 from clusterproof.checker.results.displayed import Displayed
-from clusterproof.checker.results.reasons import joined_reasons
+from clusterproof.checker.results.reasons import joined_reasons, parts_of
 from clusterproof.checker.results.reductions import Reduction, in_order, is_reduced, reductions_json
 from clusterproof.checker.results.scenarios import PlayedScenarios
 from clusterproof.checker.results.statistics import FunctionStatistics
@@ -62,6 +63,8 @@ class PropertyResult(Displayed):
     """The reductions of the search that gave the verdict."""
     limits: tuple[Limit, ...] = ()
     """What the search has left out, although it could change the verdict. Only `limited` adds one."""
+    broken_now: tuple[Contradiction, ...] = ()
+    """What a dump shows to be broken, if that alone explains the verdict; empty if there is any further doubt."""
 
     def __str__(self) -> str:
         word = "not checked" if self.verdict is None else self.verdict.value
@@ -81,6 +84,11 @@ class PropertyResult(Displayed):
     def key(self) -> PropertyKey:
         """The names of the property and of the object."""
         return self.name, self.object_name
+
+    @property
+    def found_nothing(self) -> bool:
+        """Whether a random search has tested it, without a counterexample."""
+        return PROVES_NOTHING in parts_of(self.reason)
 
     @property
     def counts_as(self) -> Verdict | None:

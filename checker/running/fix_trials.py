@@ -16,7 +16,6 @@ from clusterproof.checker.reports.conclusion.expected import ExpectedFindings
 from clusterproof.checker.reports.diagnostics.findings import findings
 from clusterproof.checker.reports.terminal.progress import ProgressLine
 from clusterproof.checker.results.cell import CellKey
-from clusterproof.checker.results.coverage import PROVES_NOTHING
 from clusterproof.checker.results.reasons import NEVER_SEARCHED, StatesSeen, joined_reasons, parts_of
 from clusterproof.checker.results.result import CheckResult, PropertyKey, PropertyResult
 from clusterproof.checker.results.stop_reason import BoundReached
@@ -153,7 +152,7 @@ def _judged(
 
 def _has_passed_its_runs(one: PropertyResult) -> bool:
     """Whether no proof was attempted, and no run has failed."""
-    return PROVES_NOTHING in parts_of(one.reason) or one.reason == NEVER_SEARCHED
+    return one.found_nothing or one.reason == NEVER_SEARCHED
 
 
 def _with_cells(trial: Trial, after: Mapping[PropertyKey, PropertyResult], wanted: Wanted) -> Trial:

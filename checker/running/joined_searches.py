@@ -8,8 +8,7 @@ from typing import Any
 
 import attrs
 
-from clusterproof.checker.results.coverage import PROVES_NOTHING, Coverage
-from clusterproof.checker.results.reasons import parts_of
+from clusterproof.checker.results.coverage import Coverage
 from clusterproof.checker.results.result import CheckResult, PropertyResult
 from clusterproof.checker.results.stop_reason import StoppedBy, stopped_by
 from clusterproof.checker.results.verdict import Verdict
@@ -28,11 +27,6 @@ def is_late(result: CheckResult) -> bool:
     return StoppedBy.SECONDS in map(stopped_by, reasons) and not has_walked(result)
 
 
-def found_nothing(one: PropertyResult) -> bool:
-    """Whether walks have tested a property, and none broke it."""
-    return PROVES_NOTHING in parts_of(one.reason)
-
-
 def joined_searches(results: Sequence[CheckResult], show: int = 0) -> CheckResult:
     """One result with the most serious verdict for each property and object. show: the number of runs to keep."""
     result = attrs.evolve(combined_results(results), engine="explore", properties=tuple(_answers(results)))
@@ -45,9 +39,9 @@ def joined_searches(results: Sequence[CheckResult], show: int = 0) -> CheckResul
 def _answers(results: Sequence[CheckResult]) -> Iterator[PropertyResult]:
     """The results of all searches. "No counterexample" is said once, and only if nothing else is left open."""
     answers = [one for each in results for one in each.properties]
-    said = {one.key for one in answers if one.verdict is Verdict.UNDETERMINED and not found_nothing(one)}
+    said = {one.key for one in answers if one.verdict is Verdict.UNDETERMINED and not one.found_nothing}
     for one in answers:
-        if not found_nothing(one):
+        if not one.found_nothing:
             yield one
         elif one.key not in said:
             said.add(one.key)

@@ -117,7 +117,7 @@ def _findings(plan: DrillPlan, out: FilePath, *, fixes: bool, allow_findings: bo
     result = plan.run(Runner(), has_fixes=fixes, is_brief=not fixes)
     if result.is_interrupted:
         raise KeyboardInterrupt
-    if (_without_findings(result) if allow_findings else result).exit_code:
+    if not (_without_findings(result) if allow_findings else result).conclusion.passes:
         hint = "" if fixes else "Pass fixes=True to search for the changes that help."
         report = with_python_arguments(Screen(result, hint).text(Terminal(WIDTH)))
         raise PropertyFailed("\n".join(["", report, *_saved(plan, result, folder_of_test(out))]))

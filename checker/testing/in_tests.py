@@ -17,7 +17,6 @@ from clusterproof.checker.inputs.targets.request import Request
 from clusterproof.checker.inputs.targets.subject import Preparation, Subject
 from clusterproof.checker.reports.terminal.progress import ProgressLine
 from clusterproof.checker.results.result import CheckResult, PropertyResult
-from clusterproof.checker.running.joined_searches import found_nothing
 from clusterproof.checker.running.one_check import OneCheck, play_first, with_time_left
 from clusterproof.checker.running.one_search import OneSearch
 from clusterproof.checker.testing.building import Source
@@ -49,7 +48,7 @@ def explore_source(source: Source, properties: Iterable[str] | None, search: One
 
 def named_but_untested(result: CheckResult, subject: Subject) -> list[PropertyResult]:
     """The results of the named properties that a random search could test for no object."""
-    tested = {one.name for one in result.properties if found_nothing(one) or one.kind == "reachable"}
+    tested = {one.name for one in result.properties if one.found_nothing or one.kind == "reachable"}
     return [one for one in result.properties if one.name in subject.named and one.name not in tested]
 
 

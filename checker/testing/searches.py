@@ -163,7 +163,7 @@ def explore_overlaps(
     directory = folder_of_test(out)
     with chdir(source.directory):
         report = in_tests.report_for_tests(run.planned_overlaps(source.request), directory, seconds, seed)
-    if report.exit_code:
+    if not report.conclusion.passes:
         raise PropertyFailed(f"\n{report.text}{row('seed', str(seed))}")
     if source.request.properties or source.asked.events:
         explore(system, bounds=Bounds(seconds=seconds), seed=seed, out=out)

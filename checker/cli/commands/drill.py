@@ -179,7 +179,7 @@ def _report(
         command="drill",
         result=result,
         answers=result.answers,
-        exit_code=result.exit_code,
+        conclusion=result.conclusion,
         text="\n".join(parts),
         summary=summary,
         data=lambda: json_report(result) | ({"drain": drain_json(result.drain, context)} if result.drain else {}),

@@ -4,28 +4,28 @@ Both versions of every environment are read, which is cheap where their inputs a
 it reads a changed file, or if its objects differ. So none is missed if a source reads more than is known.
 """
 
-from collections.abc import Collection, Mapping, Sequence
+from collections.abc import Collection, Iterator, Mapping, Sequence
 from pathlib import Path
 
 import attrs
-from attrs import Factory
+from attrs import Factory, evolve
 
 from clusterproof.checker.drill.change.ledger import Claim, Entry, belongs, claims_of, ledger_of
 from clusterproof.checker.drill.change.reading import Side, Versions
 from clusterproof.checker.drill.change.run import ChangePlan, ChangeResult, planned_change
 from clusterproof.checker.drill.planning import nothing_to_drill
-from clusterproof.checker.drill.result import NO_ANSWER, OUTAGE, WRONG_INPUT
 from clusterproof.checker.drill.simulate.parallel import Runner
 from clusterproof.checker.inputs.repository.environments import named
 from clusterproof.checker.inputs.targets.errors import UsageError
 from clusterproof.checker.inputs.targets.omissions import sentence
 from clusterproof.checker.inputs.targets.request import Request
 from clusterproof.checker.mistakes.changes.comparison import Change
+from clusterproof.checker.reports.conclusion.deciding import Conclusion, Order, conclude
+from clusterproof.checker.reports.conclusion.gaps import Gap
+from clusterproof.checker.reports.conclusion.reason import Reason
 from clusterproof.data_classes import define, frozen
 from clusterproof.models.kubernetes.api.omissions import Omission
 from clusterproof.models.kubernetes.manifests.errors import ManifestError
-
-_WORST_FIRST = (WRONG_INPUT, OUTAGE, NO_ANSWER, 0)
 
 
 @define
@@ -46,6 +46,12 @@ class Scope:
     """The further environments of which neither version can be read, each with its error."""
     broken: dict[str, str] = Factory(dict)
     """Those of which only the new version cannot be read."""
+
+    def gaps(self) -> Iterator[Gap]:
+        """A gap for each environment that cannot be read."""
+        for name, why in {**self.unreadable, **self.broken}.items():
+            gap = Gap(kind="left out", text=f"{name}: {why}", about=name, fails=name in self.broken or self.is_strict)
+            yield evolve(gap, reason=Reason.NOT_READ) if name in self.broken else gap
 
 
 @frozen(kw_only=True)
@@ -71,18 +77,14 @@ class Review:
     def shown(self) -> dict[str, ChangeResult]:
         """The environments that there is something to say about, the worst first; at least one."""
         names = [name for name, each in self.results.items() if name in self.scope.touched or each.result.exit_code]
-        names.sort(key=lambda name: _WORST_FIRST.index(self.results[name].result.exit_code))
+        names.sort(key=lambda name: Order.DRILL.rank(self.results[name].result.conclusion.reason)[0])
         return {name: self.results[name] for name in names or self.results}
 
     @property
-    def exit_code(self) -> int:
+    def conclusion(self) -> Conclusion:
         """The worst of all environments."""
-        codes = [each.result.exit_code for each in self.results.values()]
-        if self.scope.broken:
-            codes.append(WRONG_INPUT)
-        if self.scope.unreadable and self.scope.is_strict:
-            codes.append(NO_ANSWER)
-        return min(codes, key=_WORST_FIRST.index)
+        reasons = (each.result.conclusion.reason for each in self.results.values())
+        return conclude((), self.scope.gaps(), Order.DRILL, reasons)
 
 
 @frozen(kw_only=True)

@@ -33,7 +33,6 @@ from clusterproof.checker.mistakes.wording import some_names
 from clusterproof.checker.render.escape import printable
 from clusterproof.checker.reports.conclusion.answers import Answer, all_findings, findings
 from clusterproof.checker.reports.conclusion.baseline import Baseline, differences
-from clusterproof.checker.reports.conclusion.gaps import Gap
 from clusterproof.checker.reports.diagnostics.comment import Item, Summary
 from clusterproof.checker.reports.diagnostics.news import News, NewsItem, no_answer
 from clusterproof.checker.reports.report_files import Report, json_data
@@ -81,15 +80,12 @@ def review_report(review: Review, reports: Mapping[str, Report], terminal: Termi
     first, *_ = reports.values()
     further = [*reports.items()][1:]
     gaps = [attrs.evolve(gap, text=f"{name}: {gap.text}") for name, each in further for gap in each.gaps]
-    for name, why in {**review.scope.unreadable, **review.scope.broken}.items():
-        fails = name in review.scope.broken or review.scope.is_strict
-        gaps.append(Gap(kind="left out", text=f"{name}: {why}", about=name, fails=fails))
     return attrs.evolve(
         reports[next(iter(review.shown))],  # a page shows one cluster: the worst
         answers=[*first.answers, *(_in(name, one) for name, each in further for one in each.answers)],
         warnings=[*first.warnings, *(_in(name, one) for name, each in further for one in each.warnings)],
-        gaps=[*first.gaps, *gaps],
-        exit_code=review.exit_code,
+        gaps=[*first.gaps, *gaps, *review.scope.gaps()],
+        conclusion=review.conclusion,
         text="\n".join(texts),
         summary=summary,
         news=partial(_review_news, review),

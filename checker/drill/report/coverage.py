@@ -4,8 +4,6 @@ from collections import Counter
 from collections.abc import Iterable, Iterator
 from typing import Any
 
-import attrs
-
 from clusterproof.assumption_kinds import SourceAssumption
 from clusterproof.checker.drill.plan.coverage import Coverage
 from clusterproof.checker.drill.report.words import workload_names
@@ -22,7 +20,7 @@ from clusterproof.checker.inputs.targets.omissions import (
     unit_rows,
 )
 from clusterproof.checker.mistakes.changes.version import is_one_object
-from clusterproof.checker.reports.conclusion.gaps import Gap, omission_gaps
+from clusterproof.checker.reports.conclusion.gaps import Gap
 from clusterproof.groups import grouped
 from clusterproof.models.kubernetes.api.omissions import Reason
 from clusterproof.models.kubernetes.setup.workloads import full_name, replicas_of
@@ -170,9 +168,4 @@ def gaps_of(result: DrillResult) -> Iterator[Gap]:
         yield Gap(kind="left out", text=coverage_text(coverage), fails=False)
     if result.is_idle:
         yield Gap(kind="no answer", text="None of the events can happen here, so nothing was simulated.")
-    omitted = (each for each in coverage.omitted if each.reason is not Reason.INTERRUPTED)
-    new = [each for each in omitted if each not in result.known_refusals]
-    new += [each for each in result.unrendered if each not in coverage.omitted]
-    yield from omission_gaps(new, is_strict=result.is_strict, failing=(*coverage.missing, *result.unrendered))
-    for each in omission_gaps(result.known_refusals):
-        yield attrs.evolve(each, kind="left out", fails=result.is_strict)
+    yield from result.gaps

@@ -8,26 +8,11 @@ import attrs
 from clusterproof.checker.drill.drain.records import Drain, DrainVerdict, Hang, Outage, PodRecord, Replacement
 from clusterproof.checker.drill.model.outcome import FOREVER
 from clusterproof.checker.drill.report.drain_text import assumptions_of, drain_command, hang_text, headline, outage_text
-from clusterproof.checker.drill.result import NO_ANSWER, OUTAGE
 from clusterproof.checker.drill.rules import drains
 from clusterproof.checker.inputs.clusters.present.factors import Condition, Factor
 from clusterproof.checker.mistakes.rule import Rule
 from clusterproof.checker.reports.conclusion.answers import Answer
 from clusterproof.wording import dashed
-
-EXIT_CODES = {
-    DrainVerdict.YES: 0,
-    DrainVerdict.NO: OUTAGE,
-    DrainVerdict.YES_IF: NO_ANSWER,
-    DrainVerdict.HANGS_UNLESS: NO_ANSWER,
-}
-
-
-def drain_exit_code(drain: Drain, *, fails_on_waits: bool) -> int:
-    """That of the verdict. fails_on_waits: whether a yes that waits for a new pod counts as no answer."""
-    if drain.verdict is DrainVerdict.YES and drain.waits_for and fails_on_waits:
-        return NO_ANSWER
-    return EXIT_CODES[drain.verdict]
 
 
 def acceptable_answers(drain: Drain) -> dict[Factor | Outage, Answer]:
@@ -67,8 +52,8 @@ def _finding(rule: Rule[Any], factor: Factor, text: str) -> Answer:
     )
 
 
-def drain_answers(drain: Drain, exit_code: int) -> Iterator[Answer]:
-    """The answers for report files."""
+def drain_answers(drain: Drain, *, fails_on_waits: bool) -> Iterator[Answer]:
+    """The answers that decide the run. fails_on_waits: whether a yes that waits for a new pod counts as no answer."""
     for hang in dict.fromkeys(drain.hangs):
         answer = _finding(drains.drain_blocked, hang.obstacle, hang_text(hang))
         yield attrs.evolve(answer, state="no answer" if hang.unless else "finding", is_stuck=True)
@@ -80,7 +65,8 @@ def drain_answers(drain: Drain, exit_code: int) -> Iterator[Answer]:
         else:
             yield answer
     if drain.verdict is DrainVerdict.YES:
-        yield Answer(name="upgrade", state="no answer" if exit_code else "holds", text=headline(drain))
+        is_open = drain.waits_for and fails_on_waits
+        yield Answer(name="upgrade", state="no answer" if is_open else "holds", text=headline(drain))
 
 
 def drain_json(drain: Drain, context: str) -> dict[str, Any]:

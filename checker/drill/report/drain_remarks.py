@@ -5,12 +5,13 @@ from collections.abc import Iterator
 from clusterproof.checker.drill.drain.records import Drain, DrainVerdict
 from clusterproof.checker.drill.report.notes import joined, says, with_namespaces
 from clusterproof.checker.drill.report.words import short_names
-from clusterproof.checker.drill.result import OUTAGE, DrillResult
+from clusterproof.checker.drill.result import DrillResult
 from clusterproof.checker.drill.rules import drains, present
 from clusterproof.checker.drill.rules.table import RULES
 from clusterproof.checker.inputs.targets.omissions import sentence
 from clusterproof.checker.mistakes.notes import Severity
 from clusterproof.checker.mistakes.wording import some_names
+from clusterproof.checker.reports.conclusion.reason import Reason
 from clusterproof.wording import limited
 
 MAX_REMARKS = 4
@@ -29,7 +30,7 @@ def node_remarks(result: DrillResult, drain: Drain) -> Iterator[str]:
     yield from map(sentence, result.coverage.refused)
     yield from (f"Already now: {text}" for text in limited([*_wrong_now(result)], MAX_REMARKS, "more (-v)."))
     yield from (says(note) for note in result.notes if note.rule == present.other_version.name)
-    if result.exit_code != OUTAGE or drain.verdict is DrainVerdict.NO or drain.hangs:
+    if result.conclusion.reason is not Reason.REFUTED or drain.verdict is DrainVerdict.NO or drain.hangs:
         return
     later = {event for name, event in result.outages if name in result.by_name and not result.by_name[name].broken}
     events = " or ".join(each.says for each in result.events if each.name in later)

@@ -14,7 +14,7 @@ from clusterproof.checker.drill.report.service_map import service_map
 from clusterproof.checker.drill.report.story import line_text
 from clusterproof.checker.drill.report.table import harmful
 from clusterproof.checker.drill.report.words import outage_text, short_names
-from clusterproof.checker.drill.result import NO_ANSWER, DrillResult
+from clusterproof.checker.drill.result import DrillResult
 from clusterproof.checker.inputs.clusters.events.catalogue import Event
 from clusterproof.checker.inputs.targets.request import Request
 from clusterproof.checker.mistakes.wording import MAX_NAMES, some_names
@@ -48,14 +48,13 @@ def drill_document(result: DrillResult) -> Document:
     entries, describer = entries_of(result), Describer(result)
     cells = ((row, event) for row in result.all_rows for event in result.events if row.outcomes[event.name].scenes)
     stories = {(row.name, event.name): _story(result, names[row.name], row, event, asked) for row, event in cells}
-    is_bad = result.outages or any(row.broken is not None for row in result.all_rows)
     others = joined(each for each in result.notes if each.severity not in LEVELS or each.accepted)
     notes = (f"{sentences(*group)} [{group[0].rule}]" for group in others)
     return Document(
         title="clusterproof drill",
         command=command_of(asked, "drill"),
         headline=f"{read_text(result).rstrip('.')}. {outcome_text(result, entries)}",
-        grade="bad" if is_bad else "waiting" if result.exit_code == NO_ANSWER else "good",
+        grade=result.conclusion.grade,
         table=_table(result, drawn, stories),
         map=drawn,
         map_stories=stories,

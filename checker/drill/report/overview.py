@@ -166,4 +166,5 @@ def _denial(result: DrillResult) -> str:
         denial += " besides the accepted ones"
     elif any(each.seconds for each in cells):  # only in events that no manifest survives
         denial += " that a manifest could prevent"
-    return f"{denial} in what was drilled" if result.coverage.is_partial else denial
+    is_whole = result.conclusion.passes and not result.coverage.is_partial
+    return denial if is_whole else f"{denial} in what was drilled"

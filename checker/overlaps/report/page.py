@@ -23,12 +23,10 @@ _GRADES: Mapping[State, Grade] = {
     "known": "accepted",
     "holds": "good",
 }
-"""The worst first."""
 
 
-def overlaps_document(result: OverlapResult, answers: Sequence[Answer], command: str) -> Document:
+def overlaps_document(result: OverlapResult, answers: Sequence[Answer], command: str, grade: Grade) -> Document:
     """The page. command: what the user has typed."""
-    states = {each.state for each in answers}
     rows = []
     for each in answers:
         state = Cell(text="no finding" if each.state == "holds" else each.state, grade=_GRADES.get(each.state, ""))
@@ -37,7 +35,7 @@ def overlaps_document(result: OverlapResult, answers: Sequence[Answer], command:
         title="clusterproof explore: overlaps",
         command=command,
         headline=words.headline(result),
-        grade=next((grade for state, grade in _GRADES.items() if state in states), "waiting"),
+        grade=grade,
         table=Table(headings=("Answer", "Property", "Objects", "Meaning"), rows=tuple(rows)),
         heading="What can go wrong",
         cards=tuple(_card(each, one, result.plan) for one in result.applications for each in one.findings),
@@ -45,12 +43,12 @@ def overlaps_document(result: OverlapResult, answers: Sequence[Answer], command:
     )
 
 
-def with_properties(own: Document, other: Document) -> Document:
+def with_properties(own: Document, other: Document, grade: Grade) -> Document:
     """One page for the overlaps and for the search of the properties that the user has named."""
     return attrs.evolve(
         own,
-        headline=f"{own.headline} {other.headline}",
-        grade="bad" if own.grade == "bad" else other.grade,
+        headline=f"{own.headline} {other.subtitle}",
+        grade=grade,
         table=attrs.evolve(own.table, rows=own.table.rows + other.table.rows),
         cards=own.cards + other.cards,
         facts=own.facts + other.facts,

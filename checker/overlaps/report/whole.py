@@ -6,7 +6,6 @@ from collections.abc import Iterator, Sequence
 
 import attrs
 
-from clusterproof.checker.drill.result import NO_ANSWER, OUTAGE, WRONG_INPUT
 from clusterproof.checker.overlaps.report.answers import answers_of, finding_answers, gaps_of
 from clusterproof.checker.overlaps.report.files import overlaps_json
 from clusterproof.checker.overlaps.report.page import overlaps_document, with_properties
@@ -15,27 +14,19 @@ from clusterproof.checker.overlaps.report.words import Row
 from clusterproof.checker.overlaps.run import OverlapResult
 from clusterproof.checker.reports.conclusion.acceptance import accepted_lines
 from clusterproof.checker.reports.conclusion.answers import Answer, findings
+from clusterproof.checker.reports.conclusion.deciding import Order, conclude
 from clusterproof.checker.reports.conclusion.expected import ExpectedFindings
 from clusterproof.checker.reports.conclusion.gaps import Gap
+from clusterproof.checker.reports.conclusion.reason import Reason
 from clusterproof.checker.reports.files.destinations import inputs_of
 from clusterproof.checker.reports.files.evidence_files import Evidence
 from clusterproof.checker.reports.files.html_report import check_document
 from clusterproof.checker.reports.report_files import Report
 from clusterproof.checker.reports.terminal.layout import Terminal
-from clusterproof.checker.reports.terminal.output import NOT_WRITTEN
-from clusterproof.checker.results.verdict import Verdict
 from clusterproof.data_classes import frozen
 from clusterproof.wording import counted, limited
 
 MAX_GAPS = 3
-EXIT_CODES = {
-    Verdict.ERROR.exit_code: "a search ended in an error",
-    WRONG_INPUT: "the input is wrong, or a file could not be written",
-    OUTAGE: "there is a finding",
-    NO_ANSWER: "something has no answer",
-    0: "no finding fails this run",
-}
-"""The meaning of each; the first that applies counts."""
 
 
 @frozen(kw_only=True)
@@ -61,27 +52,23 @@ def overlaps_report(result: OverlapResult, how: Presentation) -> Report:
         gaps.insert(0, Gap(kind="interrupted", text="The search was interrupted."))
     shown = [each for each in result.findings if findings(how.expected.marked(finding_answers(each, plan)))]
     text = screen(result, shown, _last_rows(answers, gaps, how), how.terminal, verbose=how.verbose)
+    if changes := how.expected.changes(answers, complete=False):
+        text = f"{changes.text(how.terminal, is_whole=True)}\n{text}"
+    # What one event alone stops is a finding of the drill, so a search with only such answers passes.
+    conclusion = conclude(
+        answers, gaps, Order.DRILL, [Reason.NOT_WRITTEN if how.evidence.has_failed else Reason.NONE_FOUND]
+    )
     return Report(
         command="explore",
         result=result,
         answers=answers,
-        exit_code=_exit_code(answers, gaps, how.evidence),
-        text=how.expected.changes(answers, how.terminal, complete=False) + text,
+        conclusion=conclusion,
+        text=text,
         data=lambda: {"overlaps": overlaps_json(result)},
         gaps=gaps,
         inputs=inputs_of(plan.facts.request),
-        document=lambda: overlaps_document(result, answers, how.command),
+        document=lambda: overlaps_document(result, answers, how.command, conclusion.grade),
     )
-
-
-def _exit_code(answers: Sequence[Answer], gaps: Sequence[Gap], evidence: Evidence) -> int:
-    if any(gap.kind == "refused" for gap in gaps):
-        return WRONG_INPUT
-    if findings(answers):
-        return OUTAGE
-    if any(gap.fails for gap in gaps) or any(each.state == "no answer" for each in answers):
-        return NO_ANSWER
-    return NOT_WRITTEN if evidence.has_failed else 0
 
 
 def _last_rows(answers: Sequence[Answer], gaps: Sequence[Gap], how: Presentation) -> Iterator[Row]:
@@ -101,12 +88,14 @@ def joined_reports(own: Report, other: Report) -> Report:
     """One report for the overlaps, and for the random search of the properties that the user has named."""
     document = own.document
     assert document is not None
+    conclusion = own.conclusion.with_reason(other.conclusion.reason)
+    inner = other.text.splitlines()[1:-1]  # its first and last lines conclude only a half of the run
     return attrs.evolve(
         own,
         answers=[*own.answers, *other.answers],
-        exit_code=min(own.exit_code, other.exit_code, key=[*EXIT_CODES].index),
-        text=f"{own.text}\n{other.text.rstrip().removesuffix(other.result.exit_line()).rstrip()}\n",
+        conclusion=conclusion,
+        text="\n".join([own.text, *inner]).rstrip() + "\n",
         data=lambda: {**other.data(), **own.data()},
         gaps=[*dict.fromkeys((*own.gaps, *other.gaps))],
-        document=lambda: with_properties(document(), check_document(other.result)),
+        document=lambda: with_properties(document(), check_document(other.result), conclusion.grade),
     )

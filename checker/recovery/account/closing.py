@@ -13,7 +13,6 @@ from clusterproof.checker.recovery.spared_nodes import named_only_node
 from clusterproof.checker.results.account import AnsweredBy, Entry
 from clusterproof.checker.results.cell import NOT_ASKED, WORKER_LOST
 from clusterproof.checker.results.codes import ONLY_NODE, UNANSWERED
-from clusterproof.checker.results.reasons import Counted
 from clusterproof.checker.results.result import CheckResult, PropertyResult
 from clusterproof.checker.results.verdict import Verdict
 from clusterproof.groups import grouped
@@ -79,6 +78,4 @@ def _lost_only_node(plan: EventPlan, result: CheckResult) -> Iterator[PropertyRe
     if is_asked and named_only_node(plan) and asks_for_convergence(plan.request):
         node = f"Node/{named_only_node(plan)}"
         reason = f"No pod runs without {node}, because no other node is up. Add a node, or add --accept={ONLY_NODE}."
-        yield PropertyResult(
-            name=CONVERGE, object_name=node, verdict=Verdict.REFUTED, reason=Counted(reason), code=ONLY_NODE
-        )
+        yield PropertyResult(name=CONVERGE, object_name=node, verdict=Verdict.REFUTED, reason=reason, code=ONLY_NODE)

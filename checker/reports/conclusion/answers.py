@@ -6,13 +6,17 @@ from collections.abc import Iterable
 from math import inf
 from typing import Any, Literal
 
+from clusterproof.checker.reports.conclusion.reason import Reason
 from clusterproof.data_classes import frozen
 from clusterproof.groups import grouped
 from clusterproof.limits import Limit
 from clusterproof.wording import series
 
 State = Literal["holds", "finding", "accepted", "known", "no answer", "not checked", "warning", "question"]
-"""Only a `finding` fails a run. It is `accepted` if the user accepts it, and `known` if it is in the baseline."""
+"""A `finding` and `no answer` fail a run. A finding is `accepted` by the user, or `known` from the baseline."""
+
+_REASONS = {"finding": Reason.REFUTED, "no answer": Reason.UNDETERMINED, "holds": Reason.NONE_FOUND}
+"""Only an answer that says so itself is a proof."""
 
 AnswerKey = tuple[str, str, bool]
 
@@ -70,6 +74,27 @@ class Answer:
     """Whether it is a finding that fails no run, because it needs a fault and only breakage is to fail."""
     limits: tuple[Limit, ...] = ()
     """What the proof of a property leaves out."""
+    reason: Reason | None = None
+    """What it counts as, if its state does not say that exactly."""
+
+    @property
+    def counts_as(self) -> Reason | None:
+        """Its part in the conclusion; None if it speaks neither for the run nor against it."""
+        if self.is_excused:
+            return Reason.EXCUSED
+        if is_expected(self) or (self.is_weakness and self.state == "finding"):
+            return Reason.EXPECTED
+        return self.reason or _REASONS.get(self.state)
+
+    @property
+    def fails(self) -> bool:
+        """Whether it fails the run."""
+        return bool(self.counts_as and self.counts_as.exit_code)
+
+    @property
+    def place(self) -> str:
+        """The file and the line; empty if they are unknown."""
+        return f"{self.file}:{self.line}" if self.file else ""
 
     @property
     def question(self) -> str:

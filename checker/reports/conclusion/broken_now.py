@@ -1,25 +1,18 @@
-"""What a dump shows to be broken now: as answers that users can accept, and as text."""
+"""What a dump shows to be broken now, as answers that users can accept."""
 
 from __future__ import annotations
 
-from collections.abc import Iterator, Sequence
+from collections.abc import Sequence
 from datetime import date
 
 from attrs import evolve
 
-from clusterproof.checker.render.escape import printable
 from clusterproof.checker.reports.conclusion.acceptance import Accepted
 from clusterproof.checker.reports.conclusion.answers import Answer
 from clusterproof.checker.reports.conclusion.cell_answers import Answered
-from clusterproof.checker.reports.terminal.layout import Terminal
 from clusterproof.checker.results.contradiction import Contradiction
-from clusterproof.checker.results.reasons import parts_of
 from clusterproof.checker.results.verdict import Verdict
-from clusterproof.wording import limited, series
-
-HEADING = "BROKEN NOW"
-COLUMN = 12
-MAX_SHOWN = 5
+from clusterproof.wording import series
 
 
 def with_broken_now(answered: Answered, found: Sequence[Contradiction], accepted: Sequence[Accepted]) -> Answer:
@@ -45,7 +38,7 @@ def with_broken_now(answered: Answered, found: Sequence[Contradiction], accepted
     note = f"{entries[0]} (as {series(dict.fromkeys(each.name for each in entries if each))})"
     if one.verdict is Verdict.REFUTED:
         return evolve(answer, state="accepted", note=note)
-    if is_only_broken_now(one.reason, own):  # as a finding, it would hide a real one from a later --baseline
+    if one.broken_now and {*one.broken_now} <= {*own}:  # as a finding, it would hide a real one from a later --baseline
         return evolve(answer, state="not checked", note=note, is_excused=True)
     return answer
 
@@ -54,29 +47,3 @@ def _entry_for(codes: Sequence[str], about: str, answer: Answer, accepted: Seque
     today = date.today()  # noqa: DTZ011  (the user's local date)
     warnings = [Answer(name=code, state="warning", objects=(about, answer.about)) for code in codes]
     return next((each for each in accepted if each.is_valid(today) and any(map(each.covers, warnings))), None)
-
-
-def is_only_broken_now(reason: str, found: Sequence[Contradiction]) -> bool:
-    """Whether what is broken now explains a verdict. Any other part of its reason is a further doubt."""
-    parts = parts_of(reason)
-    return bool(parts) and {each.text for each in found}.issuperset(parts)
-
-
-def broken_now_lines(
-    found: Sequence[Contradiction], answers: Sequence[Answer], terminal: Terminal, *, is_whole: bool = False
-) -> Iterator[str]:
-    """Each thing with its code, first those that fail the run, and then what to do about these."""
-    unexpected = [each for each in answers if each.state in ("finding", "no answer")]
-    unexpected = [each for each in unexpected if not (each.story and each.state == "finding")]  # it has its own fix
-    failing = [one for one in found if any(one.concerns(each.about, each.after) for each in unexpected)]
-    failing.sort(key=lambda each: each.verdict is not Verdict.REFUTED)
-    lines = [f"{each.codes[0]}: {each.text}" for each in dict.fromkeys((*failing, *found))]
-    for number, line in enumerate(lines if is_whole else limited(lines, MAX_SHOWN, "more, shown with -v")):
-        heading = "" if number else HEADING
-        first, *others = terminal.row(heading, printable(terminal.names.sentence(line)), COLUMN)
-        yield terminal.paint(heading, "warning") + first[len(heading) :] if heading else first
-        yield from others
-    if failing:
-        option = f"--accept={failing[0].about.rpartition('/')[2]}:{failing[0].codes[0]}"
-        advice = f"Resolve this first. To judge only the rest, accept each entry, as with {option}."
-        yield from terminal.rows([("fix", [advice])], COLUMN)

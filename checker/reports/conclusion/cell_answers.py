@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from collections.abc import Iterator, Mapping, Sequence
+from collections.abc import Iterator, Mapping
 from typing import NamedTuple
 
 from attrs import evolve
@@ -10,10 +10,9 @@ from attrs import evolve
 from clusterproof.checker.inputs.targets.request import RECOVERY
 from clusterproof.checker.inputs.targets.subject import Subject
 from clusterproof.checker.reports.conclusion.answers import Answer
+from clusterproof.checker.reports.conclusion.reason import Reason
 from clusterproof.checker.reports.conclusion.verdict_answers import place_of_object, verdict_answer
 from clusterproof.checker.results.cell import SIMULATED, UNCHANGED, EventCell
-from clusterproof.checker.results.contradiction import Contradiction
-from clusterproof.checker.results.reasons import parts_of
 from clusterproof.checker.results.result import CheckResult, PropertyKey, PropertyResult
 from clusterproof.checker.results.trace import Trace
 from clusterproof.checker.results.verdict import FailOn, Verdict, combined
@@ -38,12 +37,13 @@ def answers_of(result: CheckResult, subject: Subject, fail_on: FailOn) -> Iterat
             why = UNCHANGED if cell.is_unchanged else cell.why_simulated
             answer = Answer(name=RECOVERY, about=cell.workload, after=cell.event, state="not checked", text=why)
             one = PropertyResult(name=RECOVERY, object_name=cell.workload, reason=why, untested=cell.is_unchanged)
-            yield Answered(answer, evolve(one, is_simulated=cell.is_simulated))
+            reason = Reason.UNCHANGED if cell.is_unchanged else Reason.NONE_FOUND
+            yield Answered(evolve(answer, reason=reason), evolve(one, is_simulated=cell.is_simulated))
         assert cell.parts or cell.verdict is None, f"{cell.key} does not come from joined_cell"
         for part in cell.parts:
             for one in _results_of(part, by_key):
                 yield Answered(_in_cell(one, cell, part, subject, fail_on), one)
-    for one in _outside_cells(result, subject.contradictions):
+    for one in _outside_cells(result):
         yield Answered(verdict_answer(one, subject, fail_on), one)
 
 
@@ -56,7 +56,8 @@ def _results_of(part: EventCell, by_key: Mapping[PropertyKey, PropertyResult]) -
         if part.key in trace.cells
     ]
     name, about = part.keys[0] if part.keys else (RECOVERY, part.workload)
-    return found or [PropertyResult(name=name, object_name=about, verdict=part.verdict, reason=part.reason)]
+    plain = PropertyResult(name=name, object_name=about, verdict=part.verdict, reason=part.reason)
+    return found or [evolve(plain, broken_now=part.broken_now)]
 
 
 def _in_cell(one: PropertyResult, cell: EventCell, part: EventCell, subject: Subject, fail_on: FailOn) -> Answer:
@@ -83,13 +84,11 @@ def _unrelated(trace: Trace, workload: str, subject: Subject) -> Iterator[str]:
         yield from (str(Ref.to(budget)) for budget in budgets if not any(selects(budget, each) for each in own))
 
 
-def _outside_cells(result: CheckResult, contradictions: Sequence[Contradiction]) -> Iterator[PropertyResult]:
+def _outside_cells(result: CheckResult) -> Iterator[PropertyResult]:
     """The traces that refute no cell, and the other verdicts that are more serious than all cells of their property."""
     parts = [part for cell in result.cells for part in cell.parts]
     verdicts = grouped((part.property_name, part.verdict) for part in parts)
     failed = {(key, part.key) for part in parts if part.verdict is Verdict.REFUTED for key in part.keys}
-    texts = {each.text for each in contradictions}
-    own_verdicts = {(each.about, each.text) for each in contradictions if each.verdict}
     for one in result.properties:
         if one.verdict is Verdict.REFUTED and one.traces:
             if traces := [each for each in one.traces if failed.isdisjoint((one.key, cell) for cell in each.cells)]:
@@ -97,9 +96,9 @@ def _outside_cells(result: CheckResult, contradictions: Sequence[Contradiction])
         elif one.verdict is Verdict.REFUTED:
             if all(key != one.key for key, _ in failed):
                 yield one
-        elif (one.object_name, one.reason) in own_verdicts or one.code:
+        elif one.code or [each.about for each in one.broken_now if each.verdict] == [one.object_name]:
             yield one
-        elif one.is_simulated or (parts and one.reason and texts.issuperset(parts_of(one.reason))):
+        elif one.is_simulated or (parts and one.broken_now):
             continue  # its cells say so, or the verdict on what is broken now
         elif (own := verdicts.get(one.name)) is None or combined([*own, one.verdict]) is not combined(own):
             yield one

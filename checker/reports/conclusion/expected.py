@@ -4,12 +4,13 @@ from __future__ import annotations
 
 import argparse
 from collections.abc import Callable, Collection, Iterable, Iterator, Sequence
+from functools import cached_property
 
 from attrs import evolve
 
 from clusterproof.checker.inputs.targets.subject import Subject
 from clusterproof.checker.reports.conclusion.acceptance import Accepted, DrillNames, accepted_by, with_accepted
-from clusterproof.checker.reports.conclusion.answers import Answer, is_expected
+from clusterproof.checker.reports.conclusion.answers import Answer
 from clusterproof.checker.reports.conclusion.baseline import (
     EarlierFindings,
     differences,
@@ -19,13 +20,15 @@ from clusterproof.checker.reports.conclusion.baseline import (
 )
 from clusterproof.checker.reports.conclusion.broken_now import with_broken_now
 from clusterproof.checker.reports.conclusion.cell_answers import Answered, answers_of
+from clusterproof.checker.reports.conclusion.deciding import Order
 from clusterproof.checker.reports.conclusion.mistakes import JudgedMistake, judged_mistakes
+from clusterproof.checker.reports.conclusion.reason import Reason
 from clusterproof.checker.reports.conclusion.verdict_answers import objects_of
-from clusterproof.checker.reports.terminal.layout import Terminal
+from clusterproof.checker.reports.diagnostics.comment import Summary
 from clusterproof.checker.results.cell import CellKey
 from clusterproof.checker.results.mistake import VALIDATION_CODES, Consequence, MistakeKey
 from clusterproof.checker.results.result import CheckResult, PropertyResult
-from clusterproof.checker.results.verdict import FailOn, Verdict
+from clusterproof.checker.results.verdict import FailOn
 from clusterproof.data_classes import frozen
 from clusterproof.groups import grouped
 
@@ -49,26 +52,22 @@ class JudgedResult:
     earlier: EarlierFindings
     mistakes: Sequence[JudgedMistake] = ()
 
-    @property
+    @cached_property
     def answers(self) -> list[Answer]:
-        """One answer for each key. A finding is expected only if all its traces are."""
+        """The most serious answer for each key. So a finding is expected only if all its traces are."""
         alike = grouped((each.answer.key, each.answer) for each in self.answered)
-        return [*self._of_mistakes(), *(min(each, key=is_expected) for each in alike.values())]
+        return [*self._of_mistakes(), *(min(each, key=_rank) for each in alike.values())]
 
     def _of_mistakes(self) -> Iterator[Answer]:
         """The limits of the cells already stand for some mistakes, and a known warning is no finding."""
         for mistake, answer in self.mistakes:
             if mistake.consequence is Consequence.FAILS or answer.state in ("warning", "accepted"):
-                yield answer
+                yield evolve(answer, reason=Reason.MISTAKE) if answer.fails else answer
 
     @property
-    def verdicts(self) -> list[Verdict | None]:
-        """The verdicts for the exit code."""
-        found = [
-            Verdict.PROVED if is_expected(answer) or answer.is_excused else one.counts_as
-            for answer, one in self.answered
-        ]
-        return [*found, *(Verdict.REFUTED for each in self.mistakes if each.fails)]
+    def is_empty(self) -> bool:
+        """Whether nothing was checked. A mistake that fails is an answer, but an accepted one is none."""
+        return not any(one.counts_as for _, one in self.answered) and not any(each.fails for each in self.mistakes)
 
     @property
     def unexpected(self) -> list[PropertyResult]:
@@ -80,6 +79,10 @@ class JudgedResult:
             for one in self.result.properties
             if one.key in found
         ]
+
+
+def _rank(answer: Answer) -> tuple[bool, tuple[int, int]]:
+    return answer.counts_as is None, Order.CHECK.rank(answer.counts_as or Reason.UNTESTED)
 
 
 @frozen(kw_only=True)
@@ -115,17 +118,16 @@ class ExpectedFindings:
         mistakes = judged_mistakes(subject.mistakes or (), self.accepted, self.mistakes, is_validated=self.is_validated)
         return JudgedResult(result=result, answered=answered, earlier=earlier, mistakes=mistakes)
 
-    def changes(self, answers: Sequence[Answer], terminal: Terminal, *, complete: bool = True) -> str:
-        """Describe the changes since the baseline; empty without one. complete: see `baseline.differences`."""
+    def changes(self, answers: Sequence[Answer], *, complete: bool = True) -> Summary | None:
+        """The changes since the baseline; None without one. complete: see `baseline.differences`."""
         if not self.baseline:
-            return ""
+            return None
         is_vague = self.refuted_earlier is None and any(each.after and each.state == "known" for each in answers)
         footer = _WITHOUT_TABLE if is_vague else ""
         warned = {each.name for each in answers if each.state == "warning"}
         if (self.mistakes is None and warned) or (not self.is_validated and warned.intersection(VALIDATION_CODES)):
             footer = f"{footer} {_WITHOUT_MISTAKES}".lstrip()
-        summary = differences(answers, self.earlier, self.baseline, complete=complete, footer=footer)
-        return summary.text(terminal, is_whole=True) + "\n"
+        return differences(answers, self.earlier, self.baseline, complete=complete, footer=footer)
 
 
 def findings_of(result: CheckResult, subject: Subject) -> EarlierFindings:

@@ -7,6 +7,7 @@ from typing import TYPE_CHECKING, Literal
 
 from clusterproof.checker.inputs.targets.omissions import sentence
 from clusterproof.checker.reports.conclusion.answers import Answer, State
+from clusterproof.checker.reports.conclusion.reason import Reason
 from clusterproof.checker.reports.repository import in_repository
 from clusterproof.data_classes import frozen
 
@@ -29,6 +30,8 @@ class Gap:
     file: str = ""
     """The object's file, relative to the root of the repository; empty if unknown."""
     line: int = 0
+    reason: Reason = Reason.INCOMPLETE
+    """What it counts as if it fails."""
 
     @property
     def name(self) -> str:
@@ -59,9 +62,9 @@ def omitted_name(omission: Omission) -> str:
 
 
 def _gap(omission: Omission, is_strict: bool) -> Gap:
-    from clusterproof.models.kubernetes.api.omissions import Reason
+    from clusterproof.models.kubernetes.api import omissions  # loads the model
 
-    is_refused = omission.reason is Reason.REFUSED
+    is_refused = omission.reason is omissions.Reason.REFUSED
     file, line = in_repository(omission.source.file, omission.source.line) if omission.source else ("", 0)
     return Gap(
         kind="refused" if is_refused else "left out",
@@ -70,4 +73,5 @@ def _gap(omission: Omission, is_strict: bool) -> Gap:
         about=omitted_name(omission),
         file=file,
         line=line,
+        reason=Reason.REFUSED if is_refused else Reason.INCOMPLETE,
     )

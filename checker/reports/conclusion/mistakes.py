@@ -1,26 +1,17 @@
-"""The mistakes that need no event: as answers, as text and as JSON."""
+"""The mistakes that need no event: as answers and as JSON."""
 
 from __future__ import annotations
 
 import re
-from collections.abc import Collection, Iterator, Sequence
+from collections.abc import Collection, Sequence
 from typing import Any, NamedTuple
 
 from attrs import evolve
 
-from clusterproof.checker.render.escape import printable
 from clusterproof.checker.reports.conclusion.acceptance import Accepted, with_accepted
-from clusterproof.checker.reports.conclusion.answers import Answer, State, is_expected
+from clusterproof.checker.reports.conclusion.answers import Answer, State
 from clusterproof.checker.reports.repository import in_repository
-from clusterproof.checker.reports.terminal.layout import Terminal
 from clusterproof.checker.results.mistake import VALIDATION_CODES, Consequence, Mistake, MistakeKey
-from clusterproof.groups import grouped
-from clusterproof.wording import listed
-
-COLUMN = 12
-MAX_FAILING = 4
-MAX_OTHERS = 3
-MAX_NAMES = 4
 
 _STATES: dict[Consequence, State] = {
     Consequence.FAILS: "finding",
@@ -39,23 +30,6 @@ class JudgedMistake(NamedTuple):
     def fails(self) -> bool:
         """Whether it fails the run."""
         return self.answer.state == "finding"
-
-    @property
-    def word(self) -> str:
-        """Its heading in reports."""
-        return "MISTAKE" if self.fails else "WARNING"
-
-    @property
-    def rows(self) -> list[tuple[str, list[str]]]:
-        """Its place, what is wrong, and what to do."""
-        return [("at", [self.mistake.place]), ("problem", [self.mistake.text]), ("fix", [self.mistake.fix])]
-
-    def lines(self, terminal: Terminal) -> Iterator[str]:
-        """The headline and the rows."""
-        first, *others = terminal.row(self.word, printable(f"{self.mistake.code}   {self.mistake.objects[0]}"), COLUMN)
-        yield terminal.paint(self.word, "error" if self.fails else "warning") + first[len(self.word) :]
-        yield from others
-        yield from terminal.rows(self.rows, COLUMN)
 
     def to_json(self) -> dict[str, Any]:
         """As JSON. `effect` is what it does unless it is accepted or known."""
@@ -115,17 +89,3 @@ def _answer(mistake: Mistake) -> Answer:
         line=line,
         objects=(*mistake.objects, *mistake.workloads),
     )
-
-
-def mistake_sections(
-    judged: Sequence[JudgedMistake], terminal: Terminal, *, failing: bool, is_whole: bool = False
-) -> Iterator[list[str]]:
-    """The unexpected mistakes that fail the run, or the others. The first screen shows each code before any repeats."""
-    found = [each for each in judged if each.fails == failing and not is_expected(each.answer)]
-    limit = len(found) if is_whole else MAX_FAILING if failing else MAX_OTHERS
-    by_code = grouped((each.mistake.code, each) for each in found).values()
-    found = [*(own[0] for own in by_code), *(each for own in by_code for each in own[1:])]
-    yield from ([*each.lines(terminal)] for each in found[:limit])
-    if rest := found[limit:]:
-        names = listed(dict.fromkeys(f"{each.mistake.code}[{each.mistake.objects[0]}]" for each in rest), MAX_NAMES)
-        yield terminal.row(rest[0].word, printable(f"{len(rest)} more, shown with -v: {names}"), COLUMN)

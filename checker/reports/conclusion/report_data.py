@@ -7,15 +7,18 @@ from functools import cached_property
 from pathlib import Path
 from typing import TYPE_CHECKING
 
+from attrs import evolve
+
 from clusterproof.assumption_kinds import BudgetAssumption, UnmodelledObject
 from clusterproof.checker.check.summary import SpeedWarning
-from clusterproof.checker.inputs.targets.omissions import unread_count
 from clusterproof.checker.inputs.targets.request import Request
 from clusterproof.checker.inputs.targets.subject import Subject
-from clusterproof.checker.render.escape import printable
-from clusterproof.checker.reports.conclusion.answers import Answer, is_expected
+from clusterproof.checker.reports.conclusion.answers import Answer
+from clusterproof.checker.reports.conclusion.deciding import Conclusion, Order, conclude
 from clusterproof.checker.reports.conclusion.expected import JudgedResult
-from clusterproof.checker.reports.conclusion.unread import errors_of
+from clusterproof.checker.reports.conclusion.gaps import Gap, omission_gaps
+from clusterproof.checker.reports.conclusion.reason import Reason
+from clusterproof.checker.reports.conclusion.unread import errors_of, unknown_pod_gaps
 from clusterproof.checker.reports.diagnostics.findings import repeated_traces
 from clusterproof.checker.reports.files.evidence_files import Evidence, distinct_traces, trace_names
 from clusterproof.checker.reports.terminal.capacity import capacity_sentence
@@ -26,16 +29,14 @@ from clusterproof.checker.results.reasons import joined_reasons
 from clusterproof.checker.results.result import CheckResult
 from clusterproof.checker.results.stop_reason import ALL_DECIDED
 from clusterproof.checker.results.trace import Trace
-from clusterproof.checker.results.verdict import Verdict, combined
+from clusterproof.checker.results.verdict import Verdict
 from clusterproof.data_classes import frozen
 from clusterproof.errors import UnsupportedStep
-from clusterproof.limits import Effect, Limit
-from clusterproof.wording import counted
+from clusterproof.limits import Effect
+from clusterproof.wording import capitalized, counted
 
 if TYPE_CHECKING:
     from clusterproof.models.kubernetes.api.omissions import Omission
-
-ALL_PROVED = "everything that was checked is PROVED"
 
 
 @frozen(kw_only=True)
@@ -43,11 +44,9 @@ class ReportData:
     """A result, with its subject and the options of its report."""
 
     subject: Subject
-    result: CheckResult
-    evidence: Evidence
-    exit_code: int
-    terminal: Terminal
     judgement: JudgedResult
+    evidence: Evidence = Evidence()
+    terminal: Terminal = Terminal()
     command: str = "check"
     more: Sequence[str] = ()
     """The arguments that repeat the command and are not part of the request, such as `--part 1/4`."""
@@ -58,6 +57,50 @@ class ReportData:
     """Whether `--workload` has left out some rows of the table."""
     errors: Sequence[Omission] = ()
     """What could not be read, and fails the run."""
+    since: str = ""
+    """The earlier version of --from."""
+    is_interrupted: bool = False
+
+    @cached_property
+    def conclusion(self) -> Conclusion:
+        """Whether the run passes, and why."""
+        subject, has_answers = self.subject, not self.judgement.is_empty
+        more = {
+            Reason.NOT_WRITTEN: self.evidence.has_failed,
+            Reason.EMPTIED: subject.is_emptied,
+            Reason.IDLE_PART: bool(subject.elsewhere),
+            Reason.ALL_MAY_WAIT: has_answers and any(each.word == MAY_WAIT for each in self.result.cells),
+        }
+        return conclude(self.answers, self.gaps, Order.CHECK, (reason for reason, holds in more.items() if holds))
+
+    @cached_property
+    def gaps(self) -> list[Gap]:
+        """The reasons why the verdicts do not cover the whole request."""
+        subject, coverage, found = self.subject, self.result.coverage, []
+        if self.is_interrupted:  # a proof that has ended before stands
+            is_open = any(each.fails for each in self.answers)
+            found.append(Gap(kind="interrupted", text="The search was interrupted.", fails=is_open))
+        if self.judgement.is_empty and not subject.needs_no_verdict:
+            reason = Reason.NO_TIME if coverage and not coverage.walks else Reason.NOTHING_CHECKED
+            found.append(Gap(kind="no answer", text=f"{capitalized(reason.words)}.", reason=reason))
+        is_strict = self.strict and not (self.judgement.is_empty and subject.elsewhere)  # then another part counts
+        if is_strict and (doubts := self.strict_warnings):
+            text = f"--strict found {counted(len(doubts), 'warning')}, such as: {doubts[0]}"
+            found.append(Gap(kind="no answer", text=text, reason=Reason.STRICT))
+        found += (evolve(each, fails=True, reason=Reason.NOT_READ) for each in omission_gaps(self.errors))
+        others = omission_gaps(each for each in self.omitted if each not in self.errors)
+        found += (evolve(each, fails=is_strict, reason=Reason.STRICT) for each in others)
+        return [*found, *unknown_pod_gaps(subject, self.result)]
+
+    @property
+    def result(self) -> CheckResult:
+        """The result of the searches."""
+        return self.judgement.result
+
+    @property
+    def omitted(self) -> list[Omission]:
+        """All that is missing from the manifests, whether or not it fails the run."""
+        return [*dict.fromkeys((*errors_of(self.subject), *self.subject.omitted))]
 
     @property
     def asked(self) -> Request:
@@ -79,24 +122,29 @@ class ReportData:
         return verdicts
 
     @property
+    def environment(self) -> str:
+        """The environment that was checked. A lone name that was only guessed may be that of any folder."""
+        request = self.subject.request
+        names = [each.environment for each in request.declarations]
+        names += (each.environment for each in request.rendered.values() if len(each.environments) > 1)
+        return next(filter(None, names), "")
+
+    @property
+    def has_other_environments(self) -> bool:
+        """Whether there was a choice."""
+        request = self.subject.request
+        declared = [each.environments for each in request.declarations]
+        return any(len(each) > 1 for each in (*declared, *(each.environments for each in request.rendered.values())))
+
+    @property
     def has_table(self) -> bool:
         """Whether some cell has anything to show."""
         return any(each.word != NOT_ASKED for each in self.result.cells)
 
     @property
-    def own_limits(self) -> list[Limit]:
-        """The limits that short reports name, without those that the heading has."""
-        return [each for each in self.result.shown_caveats if each not in self.subject.input_limits]
-
-    def about_the_input(self, said: str) -> list[str]:
-        """The sentences of the heading that hold for the whole input. said: the answer above them."""
-        limits = (each for each in self.subject.input_limits if each.as_clause().lower() not in said.lower())
-        return [*map(str, limits), *self.subject.blind_spots.values()]
-
-    @property
     def has_limits(self) -> bool:
         """Whether the first screen qualifies some proof."""
-        return bool(self.own_limits) or any(each.word == MAY_WAIT for each in self.result.cells)
+        return bool(self.result.shown_caveats) or any(each.word == MAY_WAIT for each in self.result.cells)
 
     @property
     def without_recovery(self) -> list[str]:
@@ -127,14 +175,8 @@ class ReportData:
 
     @property
     def warnings(self) -> list[str]:
-        """The warnings, such as values outside their type, actions without effect, ignored fields."""
-        of_input = [*self.subject.file_warnings, *self.subject.warnings]
-        return [*self.without_object, *self.result.warnings, *of_input, *self.never_happened]
-
-    @property
-    def mistake_warnings(self) -> list[str]:
-        """The mistakes that only warn."""
-        return [each.mistake.text for each in self.judgement.mistakes if each.answer.state == "warning"]
+        """The warnings, such as values outside their type, and actions without effect."""
+        return [*self.without_object, *self.result.warnings, *self.subject.file_warnings, *self.never_happened]
 
     @property
     def loses_no_worker(self) -> bool:
@@ -147,11 +189,15 @@ class ReportData:
 
     @property
     def strict_warnings(self) -> list[str]:
-        """The limits and warnings that `--strict` counts. Which search is faster is no fault of the specification."""
+        """The limits and warnings that `--strict` counts. Each is something that the user can act on."""
         caveats = {**self.result.caveats, **self.result.shown_caveats}
         limits = [str(each) for each in caveats if each.kind.effect is Effect.WEAKENS]
         return [
-            *self.mistake_warnings,
+            *(
+                each.text
+                for each, answer in self.judgement.mistakes
+                if answer.state == "warning" and not each.is_for_authors
+            ),
             *limits,
             *(["No workload has to recover without the lost worker."] if self.loses_no_worker else []),
             *(
@@ -160,6 +206,7 @@ class ReportData:
                 if e.is_asked and e.worst.added_by and not e.is_drain
             ),
             *(each for each in self.warnings if not isinstance(each, SpeedWarning)),
+            *self.subject.doubtful,
         ]
 
     @property
@@ -196,70 +243,8 @@ class ReportData:
         name = next(name for each, name in trace_names(distinct) if each is trace)
         return f"{self.command_line('--out', 'traces')}; {file_command('replay', Path('traces', name), target)}"
 
-    def exit_line(self) -> str:
-        """The exit code with its reason, and the counts of what that reason does not cover."""
-        limits = ", with the caveats above" if self.exit_reason == ALL_PROVED and self.has_limits else ""
-        of_input = (printable(each.briefly()) for each in self.subject.input_limits)
-        return "; ".join([f"exit code {self.exit_code}: {self.exit_reason}{limits}", *self.exit_counts, *of_input])
-
-    @property
-    def exit_counts(self) -> list[str]:
-        """What the reason for the exit code does not cover, each as a clause with a number."""
-        unread = unread_count({*errors_of(self.subject), *self.subject.omitted})
-        return [each for each in (self.simulated_count, unread) if each]
-
     @property
     def simulated_count(self) -> str:
         """The clause that counts the cells which read `simulated`; empty if there are none."""
         count = sum(each.word == SIMULATED for each in self.result.cells)
         return f"{counted(count, 'result')} {'was' if count == 1 else 'were'} only simulated" if count else ""
-
-    @property
-    def why_no_answer(self) -> str:
-        """Why the run cannot deny that there are findings; empty if it can. A random search never decides."""
-        if self.exit_code:
-            return self.exit_reason
-        is_open = combined(self.judgement.verdicts) is Verdict.UNDETERMINED and not self.result.coverage
-        return "something is UNDETERMINED" if is_open else ""
-
-    @property
-    def exit_reason(self) -> str:
-        """Why the run passes or fails."""
-        worst = combined(self.judgement.verdicts)
-        reasons = {
-            0: "no counterexample was found" if self.result.coverage or self.simulated_count else ALL_PROVED,
-            1: "something is REFUTED",
-            2: "nothing was checked",
-            3: "something is UNDETERMINED",
-            4: "something is an ERROR",
-        }
-        reason = reasons[self.exit_code]
-        has_tried_nothing = self.result.verdict is None and not self.simulated_count
-        if self.exit_code == 0 and self.subject.is_emptied:
-            reason = "the change removes the last workload"
-        elif self.exit_code == 0 and has_tried_nothing and any(e.is_unchanged for e in self.result.cells):
-            reason = "nothing that is checked has changed"
-        elif self.exit_code == 0 and has_tried_nothing and any(e.word == MAY_WAIT for e in self.result.cells):
-            reason = "no pod has to recover"
-        elif self.exit_code == 0 and has_tried_nothing:
-            reason = "this part has nothing to check" if self.subject.part else "no step tests these properties"
-        elif self.exit_code == 0 and any(each.is_excused for each in self.answers):
-            what = "is broken now" if self.subject.contradictions else "has no answer"
-            reason = f"what {what} is accepted, and stays UNDETERMINED"
-        elif self.exit_code == 0 and any(map(is_expected, self.answers)):
-            reason = "every finding is accepted or known"
-        elif self.exit_code == 1 and any(each.fails for each in self.judgement.mistakes):
-            also = f"{reason}, and " if self.judgement.unexpected else ""
-            reason = f"{also}the manifests have a MISTAKE"
-        elif self.exit_code == 2 and self.errors:
-            reason = "the results do not cover all of the manifests"
-        elif self.exit_code == 2 and self.result.coverage and not self.result.coverage.walks:
-            reason = "the time ran out before the first random run"
-        elif self.exit_code == 2 and self.evidence.has_failed:
-            reason = "a file could not be written"
-        if self.exit_code == 3 and worst in (Verdict.PROVED, None) and self.strict:
-            what = "warnings" if self.warnings or self.mistake_warnings else "caveats"
-            reason = f"there are {what}, and --strict was given"
-        elif self.exit_code == 0 and worst is Verdict.UNDETERMINED and not self.result.coverage:
-            reason = "UNDETERMINED is allowed"
-        return reason

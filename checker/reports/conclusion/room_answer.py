@@ -1,25 +1,22 @@
-"""The answer to "can I lose a node?", with which a report about described nodes begins.
+"""The answer to "can I lose a node?", which follows the first line of a report about described nodes.
 
 It comes from the cells, so that it claims nothing that one of them contradicts. The margin only adds to a yes.
 """
 
 from __future__ import annotations
 
-from collections.abc import Iterator, Sequence
+from collections.abc import Sequence
 from enum import Enum
 from typing import Any
 
 import attrs
 
 from clusterproof.checker.inputs.targets.request import DUMP, PLACEMENT
-from clusterproof.checker.render.escape import printable
 from clusterproof.checker.render.focus import is_event
 from clusterproof.checker.render.shortages.text import pool_text, resource_name
-from clusterproof.checker.reports.conclusion.broken_now import is_only_broken_now
 from clusterproof.checker.reports.conclusion.report_data import ReportData
 from clusterproof.checker.reports.conclusion.unread import errors_of
 from clusterproof.checker.reports.diagnostics.findings import Finding, findings
-from clusterproof.checker.reports.terminal.layout import Terminal
 from clusterproof.checker.results.cell import MAY_WAIT, NOT_ASKED, UNCHANGED, WORKER_LOST, ZONE_LOST, EventCell
 from clusterproof.checker.results.property_names import CONVERGE
 from clusterproof.checker.results.trace import Trace
@@ -46,20 +43,12 @@ class CanLose(Enum):
 
 @frozen
 class RoomAnswer:
-    """The first words of a report."""
+    """The answer, as a value and in words."""
 
     can_lose: CanLose
     sentence: str
     counted: str
     """Which pods were counted, and at which size."""
-
-    def lines(self, terminal: Terminal) -> list[str]:
-        """Both sentences, for a terminal."""
-        return [
-            line
-            for each in (self.sentence, self.counted)
-            for line in terminal.row("", printable(terminal.names.sentence(each)), 0)
-        ]
 
 
 def room_answer(outcome: ReportData) -> RoomAnswer | None:
@@ -92,7 +81,7 @@ def _answer(outcome: ReportData, cells: Sequence[EventCell]) -> tuple[CanLose, s
     broken, refuted = _broken_now(outcome), {cell for e in _failures(outcome) for one in e.traces for cell in one.cells}
     cells = [each for each in cells if each.workload not in broken or each.key in refuted]
     if any(each.verdict is Verdict.REFUTED for each in cells) or _failures(outcome):
-        return CanLose.NO, _refusal(outcome, cells)
+        return CanLose.NO, _refusal(outcome)
     if alone := _input_limit(outcome, LimitKind.ONLY_NODE):
         return CanLose.NO, alone
     if doubt := _doubt(outcome, cells):
@@ -101,7 +90,7 @@ def _answer(outcome: ReportData, cells: Sequence[EventCell]) -> tuple[CanLose, s
     if _workers(outcome) == 1 and not _input_limit(outcome, LimitKind.CONTROL_PLANE_NODE):
         return CanLose.NO, "you cannot lose your only worker, because its pods would wait until the worker returns"
     if len(waiting) == len(cells):
-        return CanLose.NO, f"after the loss of a worker, {_names(waiting)} may wait until the worker returns"
+        return CanLose.NO, "after the loss of a worker, every workload may wait until the worker returns"
     return _approval(outcome, cells, waiting)
 
 
@@ -169,18 +158,13 @@ def _failures(outcome: ReportData) -> list[Finding]:
     return findings(one for one in own if one.traces)
 
 
-def _refusal(outcome: ReportData, cells: Sequence[EventCell]) -> str:
+def _refusal(outcome: ReportData) -> str:
     found, request = _failures(outcome), outcome.asked
     shortages = [each for each in found if each.traces[0].shortage]
     if shortages:
         words = _shortage_words(max(shortages, key=_needs_nodes))
-        words += f". There {'are' if len(found) > 2 else 'is'} {_more(len(found) - 1)}" if found[1:] else ""
     else:
-        refuted = [each for each in cells if each.verdict is Verdict.REFUTED]
-        names = [each.workload for each in refuted] or [name for each in found for name in each.objects]
-        broken = _names([each.property_name for each in found] or [each.property_name for each in refuted])
-        words = f"it is not safe to lose {_a_worker(outcome)}, because {broken} is REFUTED"
-        words += f" for {_names(names)}" if names else ""
+        words = f"it is not safe to lose {_a_worker(outcome)}"
     if request.faults or request.actions:
         words = f"with the faults and actions that you have named, {words}"
     new = (trace for one in outcome.judgement.unexpected for trace in one.traces)
@@ -189,10 +173,6 @@ def _refusal(outcome: ReportData, cells: Sequence[EventCell]) -> str:
 
 def _needs_nodes(finding: Finding) -> bool:
     return any(each.shortage and each.shortage.like for each in finding.traces)
-
-
-def _more(number: int) -> str:
-    return "another finding" if number == 1 else f"{number} other findings"
 
 
 def _shortage_words(finding: Finding) -> str:
@@ -239,7 +219,7 @@ def _doubt(outcome: ReportData, cells: Sequence[EventCell]) -> str:
     """Why cells without a counterexample are no yes; empty if they are."""
     subject = outcome.subject
     if errors_of(subject):
-        return "a part of the manifests was NOT READ"
+        return "a part of the manifests was not read"
     if subject.omits_recovery and CONVERGE not in subject.named:  # the other parts are about other events
         return f"only {series(subject.named)} was checked, and not whether the pods come back"
     if not cells:
@@ -248,8 +228,7 @@ def _doubt(outcome: ReportData, cells: Sequence[EventCell]) -> str:
         return f"there is no answer for {_names([each.workload for each in open_cells])}"
     if any(each.found_nothing for each in cells):
         return "only random scenarios were tried. They found no failure, but that is not a proof"
-    outside = (one for answer, one in outcome.judgement.answered if not answer.after)
-    outside = (one for one in outside if not is_only_broken_now(one.reason, subject.contradictions))
+    outside = (one for answer, one in outcome.judgement.answered if not (answer.after or one.broken_now))
     if names := [
         one.object_name if one.code else one.name
         for one in outside
@@ -281,46 +260,14 @@ def _approval(outcome: ReportData, cells: Sequence[EventCell], waiting: Sequence
     elif margin and margin.percent and not is_partial:
         words += f", even if resource requests grow by {margin.percent}%"
         words += "" if margin.in_every_placement or is_as_placed else f" {AS_PLACED}"
-    unsaid = limits - {LimitKind.ONE_PLACEMENT, LimitKind.NEW_NODE}
-    reservations = [*_reservations(outcome, waiting, has_limits=bool(unsaid))]
-    can_lose = (
-        CanLose.YES_BUT if reservations or limits or adders or subject.input_limits or is_partial else CanLose.YES
-    )
-    buts = [*reservations, *_other_failures(outcome)]
-    if exception := _input_limit(outcome, LimitKind.CONTROL_PLANE_NODE):
-        buts.append(exception)
-    return can_lose, f"{words}, but {series(buts)}" if buts else words
-
-
-def _reservations(outcome: ReportData, waiting: Sequence[str], *, has_limits: bool) -> Iterator[str]:
-    """What the loss of a worker may still cost."""
-    if broken := _broken_now(outcome):
-        yield f"what is broken now leaves no answer for {_names(broken)}"
-    if waiting:
-        yield f"{_names(waiting)} may wait until the worker returns"
-    if bare := [each.workload for each in outcome.result.cells if each.workload.startswith("Pod/")]:
-        yield f"nothing replaces {_names(bare)}"
-    if outcome.subject.room and (others := outcome.subject.room.others_without_room):
-        yield f"{_names(others)}, for which the table has no row, may not fit on any node"
-    if has_limits:
-        yield "the caveats below the table apply"
-    if outcome.subject.omitted:
-        yield "a part of the input was not checked"
-
-
-def _other_failures(outcome: ReportData) -> Iterator[str]:
-    """A yes must not look like the answer of a run that fails."""
-    if any(each.fails for each in outcome.judgement.mistakes):
-        yield "the manifests have a MISTAKE"
-    broken = _broken_now(outcome)
-    answers = [each for each in outcome.answers if each.about not in broken]
-    others = [each for each in answers if each.state == "finding" and each.after]
-    if events := dict.fromkeys(each.after for each in others):
-        yield f"{series(events)} {'is' if len(events) == 1 else 'are'} REFUTED"
-    elif any(one.object_name not in broken for one in outcome.judgement.unexpected):
-        yield "something else is REFUTED"
-    elif any(each.state == "no answer" for each in answers):
-        yield "another event has no answer"
+    others = subject.room.others_without_room if subject.room else ()
+    has_bare_pods = any(each.workload.startswith("Pod/") for each in outcome.result.cells)
+    has_exceptions = waiting or has_bare_pods or subject.omitted or subject.input_limits
+    if has_exceptions or limits - {LimitKind.ONE_PLACEMENT, LimitKind.NEW_NODE}:
+        words += ", with the exceptions below"
+    if others:
+        words += f", but {_names(others)}, for which the table has no row, may not fit on any node"
+    return CanLose.YES_BUT if has_exceptions or others or limits or adders or is_partial else CanLose.YES, words
 
 
 # ---------------------------------------------------------------- what was counted

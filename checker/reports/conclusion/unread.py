@@ -11,7 +11,7 @@ from clusterproof.checker.inputs.targets.omissions import sentence
 from clusterproof.checker.inputs.targets.subject import Subject
 from clusterproof.checker.reports.conclusion.gaps import Gap
 from clusterproof.checker.results.result import CheckResult
-from clusterproof.wording import limited, listed
+from clusterproof.wording import listed
 
 if TYPE_CHECKING:
     from clusterproof.models.kubernetes.api.omissions import Omission
@@ -25,17 +25,10 @@ def errors_of(subject: Subject) -> list[Omission]:
     return subject.inputs.errors if subject.inputs else []
 
 
-def unread_lines(subject: Subject, *, is_whole: bool) -> Iterator[str]:
-    """A line for each, which is not wrapped, so that editors and terminals link its place."""
-    texts = [shown(sentence(each)) for each in errors_of(subject)]
-    for text in texts if is_whole else limited(texts, MAX_LINES, "more, shown with -v"):
-        yield f"NOT READ  {text}"
-
-
 def warn_of_unread(subject: Subject) -> None:
-    """Print these lines for a command that only shows a cluster."""
-    for line in unread_lines(subject, is_whole=True):
-        print(line, file=sys.stderr)
+    """Print a line for each, in a command that only shows a cluster."""
+    for each in errors_of(subject):
+        print(f"NOT READ  {shown(sentence(each))}", file=sys.stderr)
 
 
 def unknown_pod_lines(subject: Subject, result: CheckResult) -> list[str]:

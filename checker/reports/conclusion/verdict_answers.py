@@ -6,18 +6,27 @@ import inspect
 from collections.abc import Collection, Iterator, Sequence
 from typing import Any
 
+from attrs import evolve
+
 from clusterproof.checker.inputs.targets.subject import Subject
 from clusterproof.checker.render.fixes import fix_paragraph
 from clusterproof.checker.render.phrases import claim_of, ending, step_text, what_happened
 from clusterproof.checker.reports.conclusion.answers import Answer, State, name_of
+from clusterproof.checker.reports.conclusion.reason import Reason
 from clusterproof.checker.reports.repository import in_repository
 from clusterproof.checker.results.result import CheckResult, PropertyResult
 from clusterproof.checker.results.trace import Trace
-from clusterproof.checker.results.verdict import FailOn, Verdict, exit_code
+from clusterproof.checker.results.verdict import FailOn, Verdict
 from clusterproof.suggested_changes import SuggestedChange
 from clusterproof.wording import listed, paragraph
 
 MAX_NAMES = 3
+_BY_VERDICT: dict[Verdict, tuple[State, Reason]] = {
+    Verdict.PROVED: ("holds", Reason.PROVED),
+    Verdict.REFUTED: ("finding", Reason.REFUTED),
+    Verdict.UNDETERMINED: ("no answer", Reason.UNDETERMINED),
+    Verdict.ERROR: ("no answer", Reason.ERROR),
+}
 
 
 def verdict_answer(one: PropertyResult, subject: Subject, fail_on: FailOn, unrelated: Collection[str] = ()) -> Answer:
@@ -28,7 +37,7 @@ def verdict_answer(one: PropertyResult, subject: Subject, fail_on: FailOn, unrel
     """
     if one.verdict is Verdict.REFUTED:
         return _finding(one, subject, unrelated)
-    return Answer(name=one.name, about=one.object_name, state=_state(one, fail_on), text=one.reason, limits=one.caveats)
+    return plain_answer(one, fail_on)
 
 
 def limit_answers(result: CheckResult, subject: Subject) -> Iterator[Answer]:
@@ -49,10 +58,17 @@ def limit_answers(result: CheckResult, subject: Subject) -> Iterator[Answer]:
         )
 
 
-def _state(one: PropertyResult, fail_on: FailOn) -> State:
-    if one.verdict is Verdict.PROVED:
-        return "holds"
-    return "not checked" if one.verdict is None or exit_code([one.verdict], fail_on) == 0 else "no answer"
+def plain_answer(one: PropertyResult, fail_on: FailOn) -> Answer:
+    """The answer for a verdict, without the place and the story of a finding."""
+    answer = Answer(name=one.name, about=one.object_name, state="not checked", text=one.reason, limits=one.caveats)
+    if one.verdict is Verdict.UNDETERMINED and fail_on == "refuted":
+        return evolve(answer, reason=Reason.NONE_FOUND if one.found_nothing else Reason.ALLOWED)
+    if one.verdict is not None:
+        state, reason = _BY_VERDICT[one.verdict]
+        return evolve(answer, state=state, reason=reason)
+    if one.is_simulated:
+        return evolve(answer, reason=Reason.NONE_FOUND)
+    return evolve(answer, reason=Reason.UNTESTED) if one.untested else answer
 
 
 def _finding(one: PropertyResult, subject: Subject, unrelated: Collection[str]) -> Answer:

@@ -2,11 +2,11 @@
 
 from __future__ import annotations
 
-from collections.abc import Iterable, Sequence
+from collections.abc import Sequence
 from textwrap import shorten
 
 from clusterproof.checker.render.escape import markdown, printable
-from clusterproof.checker.reports.conclusion.answers import Alert, Answer
+from clusterproof.checker.reports.conclusion.answers import Alert
 from clusterproof.checker.reports.diagnostics.diagnostic import (
     Diagnostic,
     block_lines,
@@ -18,7 +18,6 @@ from clusterproof.checker.reports.diagnostics.diagnostic import (
 )
 from clusterproof.checker.reports.terminal.layout import Terminal
 from clusterproof.data_classes import frozen
-from clusterproof.wording import counted
 
 MAX_ITEMS = 13
 """The others are counted."""
@@ -42,13 +41,6 @@ class Item:
     """The place, and what to do there."""
 
 
-def conclusion(count: int, noun: str, why_no_answer: str, none: str = "no findings") -> str:
-    """The number of findings for a headline. A run without an answer does not deny that there are some."""
-    if count:
-        return counted(count, noun)
-    return f"no answer, because {why_no_answer}" if why_no_answer else none
-
-
 def item_of(label: str, alert: Alert) -> Item:
     """The item for findings with one cause."""
     first = alert.first
@@ -56,11 +48,6 @@ def item_of(label: str, alert: Alert) -> Item:
     cause = "" if first.rule in ("outage", "never-answers") else f"{first.cause}: "
     label = "weak" if alert.is_weakness else label
     return Item(label, cause + alert.what_happens, first.change and place + first.change)
-
-
-def warning_items(answers: Iterable[Answer]) -> list[Item]:
-    """An item for each answer that is a warning."""
-    return [item_of("warning", Alert(findings=(each,))) for each in answers if each.state == "warning"]
 
 
 @frozen(kw_only=True)
@@ -74,6 +61,8 @@ class Summary:
     diagnostics: Sequence[Diagnostic] = ()
     items: Sequence[Item] = ()
     footer: str = ""
+    passages: Sequence[str] = ()
+    """Further paragraphs of a comment."""
 
     def text(self, terminal: Terminal, *, is_whole: bool = False) -> str:
         """The lines for a terminal. is_whole: with all items."""
@@ -117,7 +106,7 @@ class Summary:
         top = "<br/>".join(
             filter(None, (f"**{_inline(self.headline)}**", *map(_inline, (self.unchecked, self.context))))
         )
-        if not (self.items or self.diagnostics):
+        if not (self.items or self.diagnostics or self.passages):
             return f"{top} {_inline(self.footer)}".rstrip() + "\n"
         blocks = [markdown_block(each, MAX_TEXT_LINES) for each in self.diagnostics[:MAX_BLOCKS]]
         brief = [Item(markdown(each.tag), each.title, each.place) for each in self.diagnostics[MAX_BLOCKS:]]
@@ -126,7 +115,12 @@ class Summary:
             for each in _first_items([*brief, *self.items], MAX_ITEMS - len(blocks), "more")
         ]
         events = _inline(events_text(named_events(self.diagnostics[:MAX_BLOCKS])))
-        return "\n\n".join(filter(None, (top, *blocks, "\n".join(items), events, _inline(self.footer)))) + "\n"
+        return (
+            "\n\n".join(
+                filter(None, (top, *blocks, "\n".join(items), events, *map(_inline, (*self.passages, self.footer))))
+            )
+            + "\n"
+        )
 
 
 def _first_items(items: Sequence[Item], count: int, more: str) -> list[Item]:

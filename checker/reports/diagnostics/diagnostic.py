@@ -6,8 +6,9 @@ Its texts are the user's, unescaped. Only the functions here make them safe to p
 from collections.abc import Iterable, Iterator
 from enum import Enum
 from textwrap import wrap
+from typing import Any
 
-from attrs import field
+from attrs import evolve, field
 
 from clusterproof.checker.render.escape import markdown, printable
 from clusterproof.checker.render.fixes import FIX
@@ -98,6 +99,12 @@ class Diagnostic:
         """Such as `error[single-replica]`."""
         return f"{self.level.value}[{self.code}]"
 
+    def to_json(self) -> dict[str, Any]:
+        """Its words as JSON."""
+        details = [{"label": label, "text": text} for label, text in self.details]
+        place = self.place or None
+        return {"level": self.level.value, "code": self.code, "title": self.title, "place": place, "details": details}
+
 
 def with_options(events: Iterable[tuple[str, str]]) -> str:
     """Events as a report calls them, each with the option that names it. events: pairs of a label and a name."""
@@ -130,7 +137,9 @@ def wrapped(text: str, width: int, limit: int | None = None, indent: str = "") -
     )
 
 
-def block_lines(diagnostic: Diagnostic, terminal: Terminal, limit: int | None = None) -> list[str]:
+def block_lines(
+    diagnostic: Diagnostic, terminal: Terminal, limit: int | None = None, label_width: int = LABEL_WIDTH
+) -> list[str]:
     """All about the subject of the title. limit: the most lines of each text."""
     lines = _headed(diagnostic, diagnostic.title, terminal, limit, style="bold")
     if diagnostic.place and not diagnostic.diffs:
@@ -140,11 +149,18 @@ def block_lines(diagnostic: Diagnostic, terminal: Terminal, limit: int | None = 
         lines.append(_arrow(_place_of(diff), terminal))
         for line, text in zip(diff.lines, diff.text_lines(GUTTER), strict=True):
             lines.append(terminal.paint(printable(text), line.mark.value))
-    lines += _rows(diagnostic, terminal, limit)
+    lines += _rows(diagnostic, terminal, limit, label_width)
     for heading, listing in diagnostic.listings:
         lines.append(" " * INDENT + terminal.paint(printable(heading), "dim"))
         lines += (" " * (INDENT + 2) + printable(line) for line in listing)
     return lines
+
+
+def check_block(diagnostic: Diagnostic, terminal: Terminal) -> list[str]:
+    """The block for a check, whose texts have full names, and whose labels need no room for events."""
+    short = terminal.names.sentence
+    details = tuple((label, short(text)) for label, text in diagnostic.details)
+    return block_lines(evolve(diagnostic, title=short(diagnostic.title), details=details), terminal, label_width=0)
 
 
 def brief_lines(diagnostic: Diagnostic, terminal: Terminal, limit: int | None = None, extra: int = 0) -> list[str]:
@@ -210,10 +226,10 @@ def _place_of(diff: Diff) -> str:
     return diff.place or "a new object"
 
 
-def _rows(diagnostic: Diagnostic, terminal: Terminal, limit: int | None) -> Iterator[str]:
+def _rows(diagnostic: Diagnostic, terminal: Terminal, limit: int | None, label_width: int) -> Iterator[str]:
     """The effects and the details, each beside its label."""
     labels = [*(each.event for each in diagnostic.effects), *(label for label, _ in diagnostic.details)]
-    column = max([LABEL_WIDTH, *(len(label) + 2 for label in labels)])
+    column = max([label_width, *(len(label) + 2 for label in labels)])
     room = terminal.width - INDENT - column
 
     def row(label: str, lines: list[str]) -> Iterator[str]:

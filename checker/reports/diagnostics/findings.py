@@ -4,18 +4,14 @@ from __future__ import annotations
 
 from collections.abc import Iterable, Iterator, Sequence
 from textwrap import shorten
-from typing import TYPE_CHECKING
 
 from clusterproof.checker.render.escape import printable
 from clusterproof.checker.render.fixes import fix_rows
 from clusterproof.checker.render.focus import initial_in_focus, is_event
-from clusterproof.checker.render.outages.text import outage_lines
 from clusterproof.checker.render.phrases import change_cells, claim_of, code_rows, ending, reasons, step_text, time_text
 from clusterproof.checker.render.text import Printed, execution_lines
-from clusterproof.checker.reports.diagnostics.change_diffs import diff_lines, with_diffs
 from clusterproof.checker.reports.terminal.layout import Terminal
 from clusterproof.checker.results.cell import WORKER_LOST
-from clusterproof.checker.results.reasons import Counted
 from clusterproof.checker.results.result import PropertyResult
 from clusterproof.checker.results.shortage import Shortage
 from clusterproof.checker.results.trace import Trace
@@ -25,13 +21,10 @@ from clusterproof.groups import grouped
 from clusterproof.suggested_changes import SuggestedChange
 from clusterproof.wording import counted, dashed, limited, listed, with_object
 
-if TYPE_CHECKING:
-    from clusterproof.models.kubernetes.api import Manifests
-
 COLUMN = 12
 MAX_OBJECTS = 4
 MAX_LINES = 22
-"""How many lines the findings of a cluster or an operator may take on the first screen."""
+"""How many lines the findings of an operator may take on the first screen."""
 MAX_STEPS = 6
 MAX_OWN_STEPS = 12
 MAX_LOG_LINES = 16
@@ -53,39 +46,42 @@ class Finding:
     objects: tuple[str, ...]
     traces: tuple[Trace, ...]
 
-    def lines(self, terminal: Terminal, applied: Sequence[Manifests], *, with_steps: bool) -> Iterator[str]:
+    def lines(self, terminal: Terminal, *, with_steps: bool) -> Iterator[str]:
         """The headline, the rows `expected`, `happened` and `fix`, and optionally the steps."""
         yield from headline(terminal, Verdict.REFUTED, self.property_name, self.objects)
         if not self.traces:
-            yield from terminal.rows(
-                [("happened" if isinstance(self.says, Counted) else "expected", [self.says])], COLUMN
-            )
+            yield from terminal.rows([("expected", [self.says])], COLUMN)
             return
-        yield from terminal.rows([("", [self.traces[0].summary])], COLUMN)
-        yield from terminal.rows([("events", limited(self._event_lines(), MAX_REASONS, MORE_LINES))], COLUMN)
-        yield from self.cause_lines(terminal)
-        outage = self.traces[0].outage
-        if with_steps and outage:
-            yield from outage_lines(outage, terminal.width, names=terminal.names)
-        yield from self.fix_lines(terminal, applied)
-        if with_steps and not outage:
-            yield from terminal.with_full_names.rows(
-                [("steps", _steps(self.traces[0], terminal.width - COLUMN))], COLUMN
-            )
+        first = self.traces[0]
+        causes = [
+            ("events", self.event_lines()),
+            *reasons(first, brief=True, with_fixes=False),
+            *code_rows(*self.traces),
+        ]
+        rows = [(heading, limited(lines, MAX_REASONS, MORE_LINES)) for heading, lines in causes]
+        yield from terminal.rows([*rows, *self.fixes(MAX_CHANGES)], COLUMN)
+        if with_steps:
+            yield from terminal.with_full_names.rows([("steps", step_lines(first, terminal.width - COLUMN))], COLUMN)
+
+    def fixes(self, limit: int) -> list[tuple[str, list[str]]]:
+        """The fixes and what became of them, each under its heading."""
+        return [
+            (heading, limited([*_merged_changes(own)], limit, MORE_LINES)) for heading, own in fix_rows(self.traces)
+        ]
 
     @property
     def outnumbered_pods(self) -> int:
         """As in `Trace`."""
         return self.traces[0].outnumbered_pods if self.traces else 0
 
-    def short_lines(self, terminal: Terminal) -> Iterator[str]:
+    @property
+    def lack_of_pods(self) -> str:
         """One sentence for Services that only lack pods."""
         pods = self.outnumbered_pods
         why = "one fault or drain stops the only pod" if pods == 1 else f"{pods} faults or drains stop all {pods} pods"
-        text = f"{self.property_name}: {why} of {listed(self.objects, MAX_OBJECTS)}"
-        return headline(terminal, Verdict.REFUTED, text, [])
+        return f"{self.property_name}: {why} of {listed(self.objects, MAX_OBJECTS)}"
 
-    def _event_lines(self) -> list[str]:
+    def event_lines(self) -> list[str]:
         """Each minimal set of events, with its objects unless it breaks all of them."""
         lines = []
         for events, objects in grouped(
@@ -95,20 +91,6 @@ class Finding:
             is_for_all = set(objects) >= {name for each in self.traces for name in each.shown_objects}
             lines.append(text if is_for_all else f"{text}: {listed(dict.fromkeys(objects), MAX_CHANGES)}")
         return [*lines[:1], *(f"or {line}" for line in lines[1:])]
-
-    def cause_lines(self, terminal: Terminal) -> Iterator[str]:
-        """The rows `expected`, `happened` and `code`."""
-        for heading, lines in reasons(self.traces[0], brief=True, with_fixes=False):
-            yield from terminal.rows([(heading, limited(lines, MAX_REASONS, MORE_LINES))], COLUMN)
-        yield from terminal.rows(code_rows(*self.traces), COLUMN)
-
-    def fix_lines(self, terminal: Terminal, applied: Sequence[Manifests]) -> Iterator[str]:
-        """The fixes with their diffs, and what became of them."""
-        for heading, changes in fix_rows(self.traces):
-            for number, change in enumerate(limited([*_merged_changes(changes)], MAX_CHANGES, MORE_LINES)):
-                text, diffs = with_diffs(change, applied)
-                yield from terminal.rows([("" if number else heading, [text])], COLUMN)
-                yield from (" " * COLUMN + printable(line) for line in diff_lines(diffs))  # YAML must not be wrapped
 
     def whole_lines(self, terminal: Terminal, printed: Printed) -> Iterator[str]:
         """The headline, all reasons, and the first trace with nothing left out."""
@@ -225,22 +207,14 @@ def _order(finding: Finding) -> tuple[bool, int, bool, int, bool]:
     return not is_announced, finding.outnumbered_pods, not is_endless, causes, is_no_outage
 
 
-def finding_sections(
-    found: Sequence[Finding], terminal: Terminal, applied: Sequence[Manifests] = ()
-) -> Iterator[list[str]]:
+def finding_sections(found: Sequence[Finding], terminal: Terminal) -> Iterator[list[str]]:
     """Each finding with its whole trace. Of summarized ones, those that fit on a screen, and the first one's steps."""
-    yield from _long_sections([each for each in found if not each.outnumbered_pods], terminal, applied)
-    if lines := [line for each in found if each.outnumbered_pods for line in each.short_lines(terminal)]:
-        yield lines
-
-
-def _long_sections(found: Sequence[Finding], terminal: Terminal, applied: Sequence[Manifests]) -> Iterator[list[str]]:
     space, printed = MAX_LINES, Printed()
     for number, finding in enumerate(found):
         if finding.traces and finding.traces[0].is_whole:
             yield [*finding.whole_lines(terminal, printed)]
             continue
-        lines = [*finding.lines(terminal, applied, with_steps=number == 0)]
+        lines = [*finding.lines(terminal, with_steps=number == 0)]
         if number and len(lines) + 1 > space:
             rest = (with_object(one.property_name, listed(one.objects, 2)) for one in found[number:])
             names = listed(dict.fromkeys(rest), MAX_OBJECTS)
@@ -259,7 +233,7 @@ def headline(terminal: Terminal, verdict: Verdict, name: str, objects: Iterable[
     yield from others
 
 
-def _steps(trace: Trace, space: int) -> list[str]:
+def step_lines(trace: Trace, space: int) -> list[str]:
     """The steps of a trace, one on each line: faults, actions of users, and the last steps."""
     kept, timed = _shown_steps(trace), any(step.at_seconds is not None for step in trace.steps)
     starts = (f"At the start: {printable(line)}" for line in initial_in_focus(trace)[:MAX_INITIAL])

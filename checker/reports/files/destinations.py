@@ -21,10 +21,11 @@ from clusterproof.checker.inputs.targets.errors import UsageError
 from clusterproof.checker.inputs.targets.live import is_saved_dump
 from clusterproof.checker.inputs.targets.programs import KUSTOMIZE
 from clusterproof.checker.inputs.targets.request import Request
+from clusterproof.checker.reports.conclusion.reason import Reason
 from clusterproof.checker.reports.diagnostics.news import News, NewsItem, news_json, no_answer, read_news
 from clusterproof.checker.reports.files.github import write_for_github
 from clusterproof.checker.reports.report_files import REPORT_FILES, Report
-from clusterproof.checker.reports.terminal.output import NOT_WRITTEN, is_written
+from clusterproof.checker.reports.terminal.output import is_written
 from clusterproof.wording import dashed
 
 STANDARD_OUTPUT = "-"
@@ -61,7 +62,7 @@ def deliver(report: Report, options: argparse.Namespace) -> int:
     finally:  # also if nobody reads the rest, as in `clusterproof drill | head`
         for name, where in destinations.items():
             if not is_written(partial(_write, REPORT_FILES[name].text(report), where)):
-                report = evolve(report, exit_code=report.exit_code or NOT_WRITTEN)
+                report = evolve(report, conclusion=report.conclusion.with_reason(Reason.NOT_WRITTEN))
     if is_for_people:
         is_written(partial(write_for_github, report))  # the summary only repeats the log
     return report.exit_code

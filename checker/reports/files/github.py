@@ -13,7 +13,6 @@ from clusterproof.checker.inputs.targets.errors import Place
 from clusterproof.checker.render.escape import markdown, printable
 from clusterproof.checker.reports.conclusion.answers import Alert, Answer, alerts
 from clusterproof.checker.reports.conclusion.gaps import Gap
-from clusterproof.checker.reports.diagnostics.comment import conclusion
 from clusterproof.checker.reports.report_files import Report
 from clusterproof.checker.reports.repository import as_uri, in_repository
 from clusterproof.checker.reports.terminal.workflow_log import is_github, send_command
@@ -78,10 +77,7 @@ def _property(text: str) -> str:
 def summary(report: Report) -> str:
     """The summary as Markdown: what is missing, a diagram, the findings with their places, and the whole report."""
     found, text, missing, diagram = alerts(report.answers), report.text, report.missing, report.diagram()
-    answer = conclusion(len(found), "finding", report.why_no_answer)
-    if missing and (found or not report.why_no_answer):
-        answer += ", and the result is incomplete"
-    lines = [f"### clusterproof {report.command}: {answer}", ""]
+    lines = [f"### {markdown(printable(report.title))}", ""]
     if missing:
         lines += [*(f"- {markdown(gap.text)}" for gap in missing), ""]
     if diagram:

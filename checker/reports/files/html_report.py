@@ -20,15 +20,19 @@ from clusterproof.checker.render.phrases import code_rows, reasons, summary_rows
 from clusterproof.checker.render.short_names import ShortNames
 from clusterproof.checker.reports.conclusion.acceptance import accepted_lines
 from clusterproof.checker.reports.conclusion.answers import is_expected
-from clusterproof.checker.reports.conclusion.broken_now import is_only_broken_now
+from clusterproof.checker.reports.conclusion.headline import first_line
 from clusterproof.checker.reports.conclusion.report_data import ReportData
-from clusterproof.checker.reports.conclusion.room_answer import CanLose, room_answer
 from clusterproof.checker.reports.diagnostics.change_diffs import snippet_of, with_diffs
+from clusterproof.checker.reports.diagnostics.diagnostic import Diagnostic, Level
 from clusterproof.checker.reports.diagnostics.findings import Finding, findings
+from clusterproof.checker.reports.diagnostics.of_checks import check_diagnostics
+from clusterproof.checker.reports.diagnostics.of_refutations import refutation_diagnostics
 from clusterproof.checker.reports.files.trace_story import trace_story
 from clusterproof.checker.reports.files.version import day_of_report, installed_version
 from clusterproof.checker.reports.report_files import Report
 from clusterproof.checker.reports.terminal.capacity import capacity_sentence
+from clusterproof.checker.reports.terminal.cluster_screen import answer_sentences
+from clusterproof.checker.reports.terminal.details import input_lines
 from clusterproof.checker.reports.terminal.event_table import meaning, qualifications, table_rows
 from clusterproof.checker.reports.terminal.first_screen import extent, properties
 from clusterproof.checker.reports.terminal.proof_basis import audit_lines, reductions_by_basis, with_caveats
@@ -37,12 +41,12 @@ from clusterproof.checker.reports.words import in_files
 from clusterproof.checker.results.cell import LIMITED, MAY_WAIT, CellKey
 from clusterproof.checker.results.result import CheckResult, PropertyResult
 from clusterproof.checker.results.trace import Trace
-from clusterproof.checker.results.verdict import Verdict, combined
+from clusterproof.checker.results.verdict import Verdict
 from clusterproof.checker.search.replay.replay import MAX_RUNS
 from clusterproof.groups import grouped
 from clusterproof.runtime.compiled import Compiled
 from clusterproof.system import Bounds
-from clusterproof.wording import capitalized, counted, listed
+from clusterproof.wording import counted, listed
 
 MAX_OBJECTS = 4
 MAX_STORIES = 6
@@ -76,7 +80,8 @@ def html_text(report: Report) -> str:
     if report.missing:
         document = attrs.evolve(
             document,
-            headline=f"{'Interrupted' if report.is_interrupted else 'Incomplete'}. {document.headline}",
+            headline=report.headline
+            or f"{'Interrupted' if report.is_interrupted else 'Incomplete'}. {document.headline}",
             grade="waiting" if document.grade == "good" else document.grade,
             missing=tuple(gap.text for gap in report.missing),
         )
@@ -95,33 +100,25 @@ def check_document(outcome: ReportData) -> Document:
         group, drawn = trace.run.get("request", {}).get("group", ()), trace.run.get("drawn") or {}
         return trace_story(trace, outcome.replay_command(trace), compiled(tuple(group), tuple(drawn.items())))
 
-    broken = outcome.subject.contradictions
-    found = findings(one for one in outcome.result.properties if not is_only_broken_now(one.reason, broken))
+    found = findings(one for one in outcome.result.properties if not one.broken_now)
     found += (Finding(trace.property_name, trace.says, (), (trace,)) for trace in outcome.result.error_traces)
     repeated = outcome.repeated
     of_cells = {cell: repeated.get(id(trace), trace) for cell, trace in _traces_of_cells(outcome).items()}
     traces = (*(trace for finding in found for trace in _shown_traces(finding)), *of_cells.values())
     stories, untold = _stories([repeated.get(id(each), each) for each in traces], story_of)
-    has_table = outcome.has_table
-    by_answers = has_table or any(each.fails for each in outcome.judgement.mistakes)
-    worst = combined(outcome.judgement.verdicts) if by_answers else outcome.result.verdict
-    headline, subtitle = _headline_of_cells(outcome) if by_answers else _headline(outcome), ""
-    if (answer := room_answer(outcome)) and answer.can_lose is not CanLose.NOT_ASKED:
-        headline, subtitle = answer.sentence, answer.counted
-    subtitle = " ".join(filter(None, (subtitle, *outcome.about_the_input(headline))))
-    names = outcome.terminal.names
-    cards = (
-        *_broken_now_cards(outcome),
-        *_mistake_cards(outcome, failing=True),
-        *(_card(finding, stories, outcome.subject) for finding in found),
-        *_mistake_cards(outcome, failing=False),
-    )
+    names, has_table, grade = outcome.terminal.names, outcome.has_table, outcome.conclusion.grade
+    cards = [_card(finding, stories, outcome.subject) for finding in found]
+    headline, subtitle = _headline(outcome), ""
+    if outcome.subject.is_cluster:
+        diagnostics, told = check_diagnostics(outcome), [*refutation_diagnostics(outcome)]
+        headline, subtitle = first_line(outcome, diagnostics), " ".join(answer_sentences(outcome, has_table=True))
+        cards += (_diagnostic_card(each) for each in diagnostics if each not in told)
     return Document(
         title=f"clusterproof {outcome.command}: {outcome.subject.title}",
         command=outcome.command_line(),
         headline=headline,
         subtitle=subtitle,
-        grade="waiting" if worst is None else _GRADES[worst],
+        grade="waiting" if grade == "good" and outcome.has_limits else grade,
         table=_event_table(outcome, of_cells, stories) if has_table else _table(outcome.result, stories),
         heading="What can go wrong",
         cards=tuple(attrs.evolve(each, facts=_with_short_names(each.facts, names)) for each in cards),
@@ -156,19 +153,6 @@ def _traces_of_cells(outcome: ReportData) -> dict[CellKey, Trace]:
     return {cell: own[0] for cell, own in traces.items()}
 
 
-def _headline_of_cells(outcome: ReportData) -> str:
-    if mistakes := [each.mistake.objects[0] for each in outcome.judgement.mistakes if each.fails]:
-        also = " Something is refuted, too." if outcome.judgement.unexpected else ""
-        return f"The manifests have a mistake in {listed(dict.fromkeys(mistakes), MAX_OBJECTS)}.{also}"
-    for state, words in (("finding", "Refuted"), ("no answer", "No answer")):
-        found = (each for each in outcome.answers if each.state == state)
-        if names := {f"{each.about} after {each.after}" if each.after else str(each): None for each in found}:
-            return f"{words}: {listed(names, MAX_OBJECTS)}."
-    limits = ", with the caveats below the table" if outcome.has_limits else ""
-    reason = f"{capitalized(outcome.exit_reason)}{limits}"
-    return f"{'; '.join([reason, *outcome.exit_counts])}."
-
-
 def _event_table(outcome: ReportData, traces: Mapping[CellKey, Trace], stories: Mapping[int, Story]) -> Table:
     """The table of the terminal, with all its rows."""
 
@@ -177,17 +161,14 @@ def _event_table(outcome: ReportData, traces: Mapping[CellKey, Trace], stories: 
         return Cell(text=word, grade=grade, story=stories.get(id(traces[key])) if key in traces else None)
 
     events, rows = table_rows(outcome)
-    undecided = (each for each in outcome.result.cells if each.word in ("UNDETERMINED", "ERROR"))
-    by_reason = grouped(dict.fromkeys(((each.word, each.reason), each.workload) for each in undecided).keys())
-    legend = [f"{word}: {listed(names, MAX_OBJECTS)}: {reason}" for (word, reason), names in by_reason.items()]
-    legend += (f"{heading}: {line}" for heading, lines in qualifications(outcome, is_whole=True) for line in lines)
+    legend = (f"{heading}: {line}" for heading, lines in qualifications(outcome) for line in lines)
     return Table(
         headings=("Workload", *events),
         rows=tuple(
             (Cell(text=name), *(cell_of((name, event), word) for event, word in zip(events, words, strict=True)))
             for _, name, words in rows
         ),
-        legend=(meaning(outcome), *map(outcome.terminal.names.sentence, legend)),
+        legend=(f"{meaning(outcome)} Stored data is not checked.", *map(outcome.terminal.names.sentence, legend)),
     )
 
 
@@ -274,20 +255,14 @@ def _card(finding: Finding, stories: Mapping[int, Story], subject: Subject) -> C
     )
 
 
-def _broken_now_cards(outcome: ReportData) -> Iterator[Card]:
-    if texts := grouped((each.codes[0], each.text) for each in outcome.subject.contradictions):
-        yield Card(title="Broken now", facts=tuple((code, tuple(own)) for code, own in texts.items()), grade="waiting")
-
-
-def _mistake_cards(outcome: ReportData, *, failing: bool) -> Iterator[Card]:
-    """The unexpected mistakes that fail the run, or the others."""
-    for each in outcome.judgement.mistakes:
-        if each.fails == failing and not is_expected(each.answer):
-            yield Card(
-                title=f"{each.word.capitalize()}: {each.mistake.code} · {each.mistake.objects[0]}",
-                facts=tuple((heading.capitalize(), tuple(lines)) for heading, lines in each.rows if any(lines)),
-                grade="bad" if failing else "waiting",
-            )
+def _diagnostic_card(found: Diagnostic) -> Card:
+    rows = (("where", found.place), *found.details)
+    return Card(
+        title=f"{found.tag}: {found.title}",
+        facts=tuple((label.capitalize(), (text,)) for label, text in rows if text),
+        code=tuple(map(snippet_of, found.diffs)),
+        grade="bad" if found.level is Level.ERROR else "waiting",
+    )
 
 
 def _facts(outcome: ReportData) -> Iterator[tuple[str, tuple[str, ...]]]:
@@ -301,7 +276,8 @@ def _facts(outcome: ReportData) -> Iterator[tuple[str, tuple[str, ...]]]:
     yield "Based on", tuple(reductions_by_basis(result))
     yield "Audit", tuple(audit_lines(result))
     yield "Assumed", tuple(line for line in result.assumptions if not isinstance(line, BudgetAssumption))
-    yield "Warnings", (*outcome.without_recovery, *outcome.warnings)
+    yield "Input", tuple(input_lines(outcome))
+    yield "Warnings", subject.warnings if subject.is_cluster else tuple(outcome.warnings)
     reasons_of = grouped((one.reason, one.name) for one in result.not_checked)
     yield "Not checked", tuple(f"{', '.join(dict.fromkeys(names))}: {why}" for why, names in reasons_of.items())
 

@@ -26,6 +26,8 @@ def junit_text(report: Report) -> str:
     """The whole file."""
     name = f"clusterproof.{report.command}"
     answers = [*map(Gap.as_answer, report.gaps), *map(_skipping_weakness, report.answers)]
+    if not report.conclusion.passes and not any(each.fails for each in answers):
+        answers.append(Answer(name="conclusion", state="no answer", text=report.conclusion.exit_line()))
     states = [answer.state for answer in answers]
     counts = {f"{_ELEMENTS[state]}s": states.count(state) for state in ("finding", "no answer")}
     numbers = {"tests": len(states), **counts, "skipped": sum(_ELEMENTS.get(state) == "skipped" for state in states)}

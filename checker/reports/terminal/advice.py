@@ -12,6 +12,7 @@ from clusterproof.checker.inputs.targets.request import ALL_EVENTS, DEFAULT_SECO
 from clusterproof.checker.inputs.targets.resolving import is_python
 from clusterproof.checker.inputs.targets.subject import Subject
 from clusterproof.checker.render.escape import printable
+from clusterproof.checker.reports.conclusion.reason import Reason
 from clusterproof.checker.reports.conclusion.report_data import ReportData
 from clusterproof.checker.reports.terminal.dropped_symmetry import dropped_symmetry
 from clusterproof.checker.reports.words import MANAGED, command_of, file_command
@@ -36,13 +37,14 @@ MORE_FAULTS = (
 def next_steps(outcome: ReportData, limit: int = MAX_COMMANDS) -> list[tuple[str, str]]:
     """Useful next commands, each with a reason. The one for events comes first, and takes no other's place."""
     steps = _after_exploring if outcome.command == "explore" else _steps
-    others = dict(chain(_with_more_workers(outcome), steps(outcome)))
-    if not _stopped_at_first(outcome):  # which the command line leaves out
+    others = dict(chain(with_more_workers(outcome), steps(outcome)))
+    if not stopped_at_first(outcome):  # which the command line leaves out
         others.pop(outcome.command_line(), None)
     return [*_with_events(outcome), *list(others.items())[:limit]]
 
 
-def _stopped_at_first(outcome: ReportData) -> bool:
+def stopped_at_first(outcome: ReportData) -> bool:
+    """Whether --stop-at-first has left a property open."""
     return any(FIRST_REFUTATION in parts_of(one.reason) for one in outcome.result.properties)
 
 
@@ -90,7 +92,7 @@ def _with_traces(outcome: ReportData) -> Iterator[tuple[str, str]]:
             yield command_of(outcome.asked, outcome.command, *more, "--out", "traces"), "save the traces and pictures"
 
 
-def _with_more_workers(outcome: ReportData) -> Iterator[tuple[str, str]]:
+def with_more_workers(outcome: ReportData) -> Iterator[tuple[str, str]]:
     """The same command with more workers, if pods need them and the user has not given their number."""
     asked, result = outcome.asked, outcome.result
     reasons = (trace.why for one in result.properties if one.verdict is Verdict.REFUTED for trace in one.traces)
@@ -144,7 +146,7 @@ def _steps(outcome: ReportData) -> Iterator[tuple[str, str]]:
     refuted = [one for one in result.properties if one.verdict is Verdict.REFUTED]
     yield from _with_traces(outcome)
     decisive = [one for one in result.explorations if not one.first_look]
-    undecided = Verdict.UNDETERMINED in outcome.judgement.verdicts
+    undecided = any(each.counts_as in (Reason.UNDETERMINED, Reason.ALLOWED) for each in outcome.answers)
     stops, at_the_start = {stopped_by(one.cut) for one in decisive}, stopped_by(subject.incomplete)
     if any(isinstance(part, Growth) for one in result.properties for part in parts_of(one.reason)):
         stops = set()
@@ -154,7 +156,7 @@ def _steps(outcome: ReportData) -> Iterator[tuple[str, str]]:
         undecided = False  # only a fix decides the neighbours of a blocked drain
     if subject.is_cluster and undecided and stops != {StoppedBy.REFUTATION}:  # else an outage is known already
         yield from _with_a_drill(subject, asked)
-    if _stopped_at_first(outcome):
+    if stopped_at_first(outcome):
         yield command_of(asked), "check the rest, without --stop-at-first"
     elif StoppedBy.SECONDS in stops:
         longer = attrs.evolve(asked, bounds={**asked.bounds, "seconds": 3600.0})

@@ -1,4 +1,4 @@
-"""The answer about capacity: a sentence for each event, and a table with a row for each pool."""
+"""The answer about capacity: a sentence for each event, and a table with a row for each node."""
 
 from __future__ import annotations
 
@@ -13,8 +13,6 @@ from clusterproof.wording import aligned, counted, some_of
 
 COLUMN = 12
 MAX_NAMES = 3
-MAX_POOLS = 8
-MAX_LETTERS = 20
 _RESULTS = {Fit.EVERY_ORDER: "fits in every order", Fit.TRIED_ORDERS: "fits in the orders tried"}
 
 
@@ -48,17 +46,16 @@ def shortage_sentence(capacity: Capacity, loss: Loss) -> str:
     )
 
 
-def capacity_lines(found: Sequence[Capacity], terminal: Terminal, *, is_whole: bool = False) -> Iterator[str]:
-    """All sentences, and a table for the nodes and one for the zones. is_whole: with a row for each node."""
-    asked = grouped((each.unit, each) for each in found if each.is_asked or is_whole)
-    with_table = [first for first, *_ in asked.values()]
+def capacity_lines(found: Sequence[Capacity], terminal: Terminal) -> Iterator[str]:
+    """All sentences, and a table for the nodes and one for the zones."""
+    with_table = [first for first, *_ in grouped((each.unit, each) for each in found).values()]
     for number, capacity in enumerate(found):
         sentences = [capacity_sentence(capacity), *(_about_waiting_pods(capacity) if capacity in with_table else ())]
         text = printable(terminal.names.sentence(" ".join(sentences)))
         yield from terminal.row("" if number else "CAPACITY", text, COLUMN)
     for capacity in (each for each in with_table if each.worst.left):
         yield ""
-        rows = [[*map(printable, row)] for row in capacity_table(capacity, is_whole=is_whole)]
+        rows = [[*map(printable, row)] for row in capacity_table(capacity)]
         yield from (f"  {line}" for line in aligned(rows))
 
 
@@ -68,25 +65,13 @@ def _about_waiting_pods(capacity: Capacity) -> Iterator[str]:
         yield f"This leaves out pods of {some_of(names, MAX_NAMES)}, which may wait for their {capacity.unit}."
 
 
-def capacity_table(capacity: Capacity, *, is_whole: bool) -> list[tuple[str, ...]]:
+def capacity_table(capacity: Capacity) -> list[tuple[str, ...]]:
     """The headings and the rows, the worst first."""
     losses = sorted(capacity.losses, key=lambda each: each.badness, reverse=True)
-    worst = "worst to drain" if capacity.is_drain else "worst to lose"
     then = ("CPU", "memory", "result")
     if capacity.unit == "zone":
         return [("zone", "nodes", *then), *((each.name, str(len(each.nodes)), *_outcome(each)) for each in losses)]
-    if is_whole:
-        return [("pool", "node", *then), *((each.pool or "-", each.name, *_outcome(each)) for each in losses)]
-    pools = grouped((each.pool or "-", each) for each in losses)
-    rows = [(name, str(len(own)), _end_of(own[0].name), *_outcome(own[0])) for name, own in pools.items()]
-    more = [(f"{len(rows) - MAX_POOLS} more",)] if len(rows) > MAX_POOLS else []
-    return [("pool", "nodes", worst, *then), *rows[:MAX_POOLS], *more]
-
-
-def _end_of(node: str) -> str:
-    """Providers begin a name with the cluster and the pool, or end it with a domain."""
-    name = node if len(node) <= MAX_LETTERS else node.partition(".")[0]
-    return name if len(name) <= MAX_LETTERS else f"...{name[3 - MAX_LETTERS :]}"
+    return [("pool", "node", *then), *((each.pool or "-", each.name, *_outcome(each)) for each in losses)]
 
 
 def _outcome(loss: Loss) -> tuple[str, str, str]:

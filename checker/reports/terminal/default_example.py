@@ -10,9 +10,11 @@ from clusterproof.checker.reports.report_files import Report
 
 
 def with_example_named(report: Report, request: Request) -> Report:
-    """The report with the example's name in its first and last lines, unless the expanded request has an input."""
+    """The report with the example's name at its beginning and its end, unless the expanded request has an input."""
     if request.manifests or request.target:
         return report
     first = f"This is the built-in example {DEFAULT}. For your own manifests: clusterproof {report.command} -f ."
     last = f"(in the built-in example {DEFAULT}; for your own manifests, add `-f .`)"
-    return attrs.evolve(report, text=f"{first}\n\n{report.text.rstrip()} {last}\n")
+    answer, _, rest = report.text.rstrip().partition("\n")
+    lines = [answer, first] if report.headline else [first, "", answer]
+    return attrs.evolve(report, text="\n".join([*lines, f"{rest} {last}\n"]))

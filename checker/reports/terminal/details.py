@@ -4,19 +4,25 @@ from __future__ import annotations
 
 from collections.abc import Iterable, Iterator, Sequence
 
+from attrs import evolve
+
+from clusterproof.checker.inputs.targets.omissions import needed_values, sentence
 from clusterproof.checker.render.escape import printable
 from clusterproof.checker.render.phrases import claim_of
 from clusterproof.checker.render.text import repetition_text, trace_text
 from clusterproof.checker.reports.conclusion.acceptance import accepted_lines
-from clusterproof.checker.reports.conclusion.broken_now import broken_now_lines
-from clusterproof.checker.reports.conclusion.mistakes import mistake_sections
+from clusterproof.checker.reports.conclusion.headline import last_line
 from clusterproof.checker.reports.conclusion.report_data import ReportData
+from clusterproof.checker.reports.conclusion.room_answer import room_answer
 from clusterproof.checker.reports.conclusion.unread import unknown_pod_lines
+from clusterproof.checker.reports.diagnostics.diagnostic import Diagnostic, check_block
 from clusterproof.checker.reports.terminal.advice import next_steps, why_so_many
+from clusterproof.checker.reports.terminal.capacity import capacity_lines
+from clusterproof.checker.reports.terminal.cluster_screen import heading_lines
 from clusterproof.checker.reports.terminal.coverage_rows import coverage_rows
-from clusterproof.checker.reports.terminal.event_table import event_table, unrecovered_sections
-from clusterproof.checker.reports.terminal.first_screen import extent
-from clusterproof.checker.reports.terminal.layout import Terminal
+from clusterproof.checker.reports.terminal.event_table import event_table, qualifications
+from clusterproof.checker.reports.terminal.first_screen import extent, shown_runs
+from clusterproof.checker.reports.terminal.layout import Terminal, joined_sections
 from clusterproof.checker.reports.terminal.proof_basis import (
     audit_lines,
     between_timers,
@@ -25,7 +31,6 @@ from clusterproof.checker.reports.terminal.proof_basis import (
 )
 from clusterproof.checker.reports.terminal.scenario_lines import scenario_lines
 from clusterproof.checker.reports.words import in_files
-from clusterproof.checker.results.coverage import PROVES_NOTHING
 from clusterproof.checker.results.reasons import NEVER_GIVEN, NO_CLAIM, joined_reasons, parts_of
 from clusterproof.checker.results.result import CheckResult, PropertyResult
 from clusterproof.checker.results.statistics import statistics_rows
@@ -40,8 +45,8 @@ MAX_LEFT_OUT = 2
 MAX_UNMERGED = 8
 
 
-def details(outcome: ReportData) -> str:
-    """The full report, for `--verbose`. Refuted properties come first, as on the first screen."""
+def details(outcome: ReportData, diagnostics: Sequence[Diagnostic] = (), changes: str = "") -> str:
+    """The full report, for `--verbose`. diagnostics, changes: as in `cluster_screen`."""
     result, terminal = outcome.result, outcome.terminal
     counts = _counts(outcome) if result.coverage is None else _each_alone(coverage_rows(result, result.coverage))
     if result.coverage is not None and outcome.subject.request.events:
@@ -53,22 +58,24 @@ def details(outcome: ReportData) -> str:
     statistics = [("functions", statistics_rows(result.statistics)), ("more orders", result.unmerged[:MAX_UNMERGED])]
     unknown = [("unchecked", each) for each in unknown_pod_lines(outcome.subject, result)]
     sections = [
+        heading_lines(outcome, diagnostics) if outcome.subject.is_cluster else [],
+        changes.splitlines(),
         [_summary(result)],
-        broken_now_lines(outcome.subject.contradictions, outcome.answers, terminal, is_whole=True),
-        *mistake_sections(outcome.judgement.mistakes, terminal, failing=True, is_whole=True),
-        *unrecovered_sections(outcome),
+        *(check_block(evolve(each, listings=()), terminal) for each in diagnostics),
+        capacity_lines(outcome.subject.capacity, terminal),
         *([story] for story in _stories(outcome)),
-        *mistake_sections(outcome.judgement.mistakes, terminal, failing=False, is_whole=True),
+        *shown_runs(outcome),
         _verdicts(result, terminal),
-        event_table(outcome),
+        event_table(outcome, is_whole=True),
+        terminal.rows(qualifications(outcome), FACTS_COLUMN),
         terminal.with_full_names.rows(_each_alone((*outcome.subject.facts, *unknown)), FACTS_COLUMN),
         terminal.rows([*counts, *written], FACTS_COLUMN),
         terminal.rows(statistics if outcome.statistics else (), FACTS_COLUMN),
         _assumptions_and_notes(outcome),
         _next(outcome),
-        [outcome.exit_line()],
+        [last_line(outcome, diagnostics)],
     ]
-    return "\n\n".join("\n".join(lines) for lines in map(list, sections) if lines) + "\n"
+    return joined_sections(sections)
 
 
 def _each_alone(rows: Iterable[tuple[str, str]]) -> Iterator[tuple[str, Iterable[str]]]:
@@ -83,7 +90,7 @@ def _summary(result: CheckResult) -> str:
 
 
 def _stories(outcome: ReportData) -> Iterator[str]:
-    """The counterexamples, and then the runs that broke nothing, if they were requested."""
+    """The counterexamples, and the runs that end in an exception."""
     result, width, names = outcome.result, outcome.terminal.width, outcome.terminal.names
     for one in result.properties:
         if one.verdict is Verdict.REFUTED:
@@ -96,8 +103,6 @@ def _stories(outcome: ReportData) -> Iterator[str]:
                 yield printable(f"REFUTED {with_object(*one.key)}: {one.reason}")
     for trace in result.error_traces:
         yield trace_text(trace, outcome.replay_command(trace), width, names=names).rstrip("\n")
-    for trace in result.coverage.runs if result.coverage is not None else ():
-        yield trace_text(trace, "", width).rstrip("\n")
 
 
 def _verdicts(result: CheckResult, terminal: Terminal) -> Iterator[str]:
@@ -161,13 +166,25 @@ def _counts(outcome: ReportData) -> Iterator[tuple[str, Iterable[str]]]:
     yield "verified", [result.verified]
 
 
+def input_lines(outcome: ReportData) -> Iterator[str]:
+    """How the input was read, and what it lacks, in whole sentences."""
+    subject = outcome.subject
+    yield from needed_values(subject.inputs.folders if subject.inputs else ())
+    yield from (f"not checked: {sentence(each)}" for each in outcome.omitted if each not in outcome.errors)
+    yield from (each.text for each in subject.notices)
+    yield from subject.blind_spots.values()
+    if answer := room_answer(outcome):
+        yield answer.counted
+
+
 def _assumptions_and_notes(outcome: ReportData) -> Iterator[str]:
     result = outcome.result
     unused = _by_component(name for name in result.never_fired if name in outcome.subject.machinery)
     sections = (
         ("assumed", outcome.assumed),
         ("accepted", [*accepted_lines(outcome.answers)]),
-        ("warnings", [*outcome.without_recovery, *outcome.warnings]),
+        ("input", [*input_lines(outcome)]),
+        ("warnings", outcome.subject.warnings if outcome.subject.is_cluster else outcome.warnings),
         ("not covered", result.marks_missing),
         ("notes", result.diagnostics),
         ("unused", [unused] if unused else []),  # the actions that never happened, and give no warning
@@ -198,7 +215,7 @@ def _explanation(one: PropertyResult) -> str:
     """The description of a PROVED property, or the reason for any other verdict."""
     if one.verdict is Verdict.PROVED:
         return with_caveats(one.doc, one.caveats)
-    if one.verdict is Verdict.UNDETERMINED and PROVES_NOTHING in parts_of(one.reason):
+    if one.verdict is Verdict.UNDETERMINED and one.found_nothing:
         return "no counterexample"
     if one.verdict is None and one.reason:
         return _why_not(one.reason)

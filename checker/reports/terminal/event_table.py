@@ -1,20 +1,15 @@
-"""What the reports say about events: the table of `check --event`, and the warning of a command without events."""
+"""The table of `check --event`, and what its words mean."""
 
 from __future__ import annotations
 
 from collections.abc import Iterator, Sequence
 from typing import NamedTuple
 
-import attrs
-
-from clusterproof.checker.render.escape import printable
 from clusterproof.checker.reports.conclusion.answers import all_findings
 from clusterproof.checker.reports.conclusion.report_data import ReportData
-from clusterproof.checker.reports.diagnostics.findings import COLUMN, MAX_OBJECTS, findings
 from clusterproof.checker.reports.terminal.proof_basis import merged_limits
-from clusterproof.checker.reports.terminal.table_layout import GAP, table_layout
+from clusterproof.checker.reports.terminal.table_layout import GAP, table_lines
 from clusterproof.checker.reports.terminal.wait_advice import advice_for, how_to_fail
-from clusterproof.checker.reports.words import command_of
 from clusterproof.checker.results.cell import (
     LIMITED,
     MAY_WAIT,
@@ -27,10 +22,9 @@ from clusterproof.checker.results.cell import (
 )
 from clusterproof.checker.results.verdict import Verdict
 from clusterproof.groups import grouped
-from clusterproof.wording import counted, limited, listed, series, some_of
+from clusterproof.wording import series
 
-MAX_NAMES = 3
-MAX_LIMITS = 5
+MAX_ROWS = 8
 
 _FAILS, _IS_OPEN, _IS_EXPECTED, _HAS_LIMIT, _IS_FINE = range(5)
 """The ranks of rows: how much attention each needs, the most first."""
@@ -39,7 +33,7 @@ _RANKS |= dict.fromkeys((LIMITED, SIMULATED, SIMULATED_WAIT), _HAS_LIMIT)
 
 
 class Row(NamedTuple):
-    """A workload or a number of them, with the text of each cell."""
+    """A workload, with the text of each cell."""
 
     rank: int
     name: str
@@ -62,37 +56,27 @@ def table_rows(outcome: ReportData) -> tuple[list[str], list[Row]]:
     return events, sorted(rows)
 
 
-def event_table(outcome: ReportData, limit: int | None = None) -> Iterator[str]:
-    """A row for each workload and a column for each event, and then what the cells mean.
+def fits_a_screen(outcome: ReportData) -> bool:
+    """Whether the first screen has a row for every workload."""
+    return len({each.workload for each in outcome.result.cells if each.word != NOT_ASKED}) <= MAX_ROWS
 
-    limit: beyond it, rows without a failure are counted. With any limit, those without a verdict are left out.
-    """
+
+def event_table(outcome: ReportData, *, is_whole: bool) -> Iterator[str]:
+    """A row for each workload and a column for each event. A long table keeps only the rows that fail."""
     events, rows = table_rows(outcome)
-    if limit is not None:
-        rows = _shortened([each for each in rows if set(each.words) != {NOT_ASKED}], limit)
-    if rows:
-        layout = table_layout(events, [each.name for each in rows], [each.words for each in rows], outcome.terminal)
-        yield from layout.lines
-        yield ""
-        yield from outcome.terminal.row("", printable(meaning(outcome)), len(GAP))
-        if limit is None:
-            names = [f"{short} is {full}" for short, full in layout.abbreviated]
-            yield from outcome.terminal.with_full_names.rows([("names", names)], COLUMN)
-    yield from outcome.terminal.rows(qualifications(outcome, is_whole=limit is None), COLUMN)
-
-
-def _shortened(rows: list[Row], limit: int) -> list[Row]:
-    """Count equal rows until the table is short enough, first those that need the least attention."""
-    shown = rows
-    for rank in range(_IS_FINE, _FAILS, -1):
-        if len(shown) <= limit:
-            break
-        shown = [each for each in rows if each.rank < rank]
-        alike = grouped((each.words, each) for each in rows if each.rank >= rank)
-        for first, *others in sorted(alike.values(), key=lambda each: (each[0].rank, len(each))):
-            name = counted(len(others) + 1, "other workload" if shown else "workload")
-            shown.append(first._replace(name=name) if others else first)
-    return shown
+    if not is_whole:
+        failing = {each.about for each in outcome.answers if each.after and each.fails}
+        rows = (
+            [e for e in rows if set(e.words) != {NOT_ASKED}]
+            if fits_a_screen(outcome)
+            else [e for e in rows if e.name in failing]
+        )
+    shown = [each for number, each in enumerate(rows) if is_whole or number < MAX_ROWS or each.rank == _FAILS]
+    if shown:
+        terminal = outcome.terminal.with_full_names if is_whole else outcome.terminal
+        yield from table_lines(events, [each.name for each in shown], [each.words for each in shown], terminal)
+    if rest := rows[len(shown) :]:
+        yield f"{GAP}and {len(rest)} more without a verdict"
 
 
 def meaning(outcome: ReportData) -> str:
@@ -100,54 +84,33 @@ def meaning(outcome: ReportData) -> str:
     subject = outcome.subject
     named = f"{series(subject.named)} {'holds' if len(subject.named) == 1 else 'hold'}" if subject.named else ""
     claim = " and ".join(filter(None, ["" if subject.omits_recovery else "the pods come back", named]))
-    data = "Stored data is not checked."
     if outcome.result.coverage is not None:
         return f'Random scenarios tested whether {claim}. The result "{NONE_FOUND}" is not a proof.'
     if all(each.word not in (Verdict.PROVED.value, LIMITED) for each in outcome.result.cells):
-        return f"The table shows whether {claim} after one event. {data}"
+        return f"The table shows whether {claim} after one event."
     if subject.omits_recovery:
         return f"PROVED means only that {claim} if one event happens. Full recovery was not checked."
-    return f"PROVED means that {claim} after one event. {data}"
+    return f"PROVED means that {claim} after one event."
 
 
-def qualifications(outcome: ReportData, *, is_whole: bool) -> Iterator[tuple[str, list[str]]]:
+def qualifications(outcome: ReportData) -> Iterator[tuple[str, list[str]]]:
     """What the words in the cells mean for this run, each under its heading."""
     cells = outcome.result.cells
-    names = len(cells) if is_whole else MAX_NAMES
-    yield MAY_WAIT, [*_waiting_lines([each for each in cells if each.may_wait], names)]
-    lines = [*map(str, merged_limits(outcome.own_limits if cells else (), names))]
-    yield "but", lines if is_whole else limited(lines, MAX_LIMITS, "more, shown with -v")
+    yield MAY_WAIT, [*_waiting_lines([each for each in cells if each.may_wait])]
+    limits = dict.fromkeys((*outcome.result.shown_caveats, *outcome.subject.input_limits) if cells else ())
+    yield "but", [*map(str, merged_limits(limits, len(cells)))]
     if any(each.after and each.state == "known" for each in outcome.answers):
         yield "known", ["A known finding is in the baseline or the earlier version, so it does not fail the run."]
 
 
-def _waiting_lines(waiting: Sequence[EventCell], names: int) -> Iterator[str]:
+def _waiting_lines(waiting: Sequence[EventCell]) -> Iterator[str]:
     """Why pods may wait, and what to do about it. Causes with the same advice share a line."""
     for advice, cells in grouped((advice_for(each), each) for each in waiting).items():
         excused = ((("zone" if e.event == ZONE_LOST else "node", e.excuse), e.workload) for e in cells)
         causes = (
-            f"Pods of {some_of(own, names)} may stay down until the lost {unit} returns, because {why}."
+            f"Pods of {series(own)} may stay down until the lost {unit} returns, because {why}."
             for (unit, why), own in grouped(dict.fromkeys(excused).keys()).items()
         )
         yield " ".join((*causes, advice))
     if waiting:
         yield how_to_fail(waiting)
-
-
-def unrecovered_sections(outcome: ReportData, limit: int | None = None) -> Iterator[list[str]]:
-    """What never recovers from an event that the user has not asked about, with its cause and its fix."""
-    terminal, found = outcome.terminal, findings(outcome.result.unrecovered)
-    for finding in found[:limit]:
-        events = tuple(dict.fromkeys(event for trace in finding.traces for event in trace.events))
-        objects = some_of(finding.objects, MAX_OBJECTS)
-        text = f"{objects} did not recover in a simulation of the event {series(events, 'or')}."
-        command = command_of(attrs.evolve(outcome.asked, events=events), outcome.command)
-        yield [
-            *terminal.row("WARNING", printable(text), COLUMN),
-            *finding.cause_lines(terminal),
-            *finding.fix_lines(terminal, outcome.subject.applied),
-            f"  {'check':<{COLUMN - 2}}To include this event: {printable(command)}",
-        ]
-    if limit is not None and found[limit:]:
-        objects = listed(dict.fromkeys(name for each in found[limit:] for name in each.objects), MAX_OBJECTS)
-        yield terminal.row("WARNING", printable(f"{len(found) - limit} more, shown with -v: {objects}"), COLUMN)

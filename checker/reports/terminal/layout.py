@@ -22,6 +22,9 @@ _COLOURS = {
     "REFUTED": "1;31",
     "UNDETERMINED": "33",
     "ERROR": "1;31",
+    "PASSED": "1;32",
+    "FAILED": "1;31",
+    "NO ANSWER": "1;33",
     "not checked": "2",
     "dim": "2",
     "bold": "1",
@@ -66,6 +69,11 @@ class Terminal:
         lines = wrap(text, room, break_on_hyphens=False, break_long_words=False) or [""]
         return [(first + lines[0]).rstrip(), *(" " * column + line for line in lines[1:])]
 
+    def paragraph(self, text: str, indent: str = "") -> list[str]:
+        """Sentences with short names, whose further lines are indented."""
+        text = printable(self.names.sentence(text))
+        return wrap(text, max(self.width, 30), subsequent_indent=indent, break_on_hyphens=False, break_long_words=False)
+
     def rows(self, parts: Iterable[tuple[str, Iterable[str]]], column: int) -> Iterator[str]:
         """Indented headings, each with its sentences beside it. They get short names, and empty ones are left out."""
         for heading, lines in parts:
@@ -73,3 +81,8 @@ class Terminal:
                 inner = len(line) - len(line.lstrip(" "))  # an indented line keeps its indentation when it is wrapped
                 text = printable(self.names.sentence(line)[inner:])
                 yield from self.row("" if number else heading, text, column + inner, indent=2)
+
+
+def joined_sections(sections: Iterable[Iterable[str]]) -> str:
+    """A report with an empty line between its sections. Empty sections are left out."""
+    return "\n\n".join(filter(None, ("\n".join(line.rstrip() for line in lines) for lines in sections))) + "\n"

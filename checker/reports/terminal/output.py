@@ -11,9 +11,10 @@ from typing import Any, TextIO, cast
 from attrs import field
 
 from clusterproof.checker.inputs.targets.errors import shown
+from clusterproof.checker.reports.conclusion.reason import Reason
 from clusterproof.data_classes import define
 
-NOT_WRITTEN = 2
+NOT_WRITTEN = Reason.NOT_WRITTEN.exit_code
 """The exit code instead of 0 if a result could not be written."""
 
 

@@ -82,10 +82,7 @@ class ProgressLine:
 
     def search(self, progress: Progress) -> None:
         """Report the progress of the search."""
-        if self._unreported and work_clock.now() - self.started > PATIENCE_SECONDS:
-            self.say(f"REFUTED so far: {', '.join(self._unreported)}; the search goes on")
-            self._reported.update(self._unreported)
-            self._unreported = {}
+        self._name_findings()
         if self._lines_above and self._refuted:
             self._show(self._text_after_refutation())
         elif self.cells:
@@ -103,6 +100,13 @@ class ProgressLine:
         """Name refuted properties in a line of their own, if the search goes on for long."""
         if self.shows_findings:
             self._unreported |= dict.fromkeys(one.name for one in properties if one.name not in self._reported)
+            self._name_findings()
+
+    def _name_findings(self) -> None:
+        if self._unreported and work_clock.now() - self.started > PATIENCE_SECONDS:
+            self.say(f"REFUTED so far: {', '.join(self._unreported)}; the search goes on")
+            self._reported.update(self._unreported)
+            self._unreported = {}
 
     def _show_refuted(self, properties: Sequence[PropertyResult]) -> None:
         self._refuted |= {one.key: one for one in properties}
@@ -117,14 +121,14 @@ class ProgressLine:
             self._capacity.append(found)
             self.preview(self._known_lines)
         elif found.is_asked:
-            self.say(capacity_sentence(found))
+            self.say(f"{capacity_sentence(found)} The check goes on.")
 
     def _known_lines(self, terminal: Terminal) -> list[str]:
         from clusterproof.checker.reports.diagnostics.findings import finding_sections, findings
-        from clusterproof.checker.reports.terminal.capacity import capacity_lines
+        from clusterproof.checker.reports.terminal.capacity import capacity_sentence
 
         found = finding_sections(findings(self._refuted.values()), terminal)
-        sections = [[*capacity_lines(self._capacity, terminal)], *found]
+        sections = [terminal.paragraph(" ".join(map(capacity_sentence, self._capacity))), *found]
         return [line for each in sections if each for line in (*each, "")]
 
     def trying(self, properties: Sequence[PropertyResult]) -> None:
@@ -139,7 +143,8 @@ class ProgressLine:
         self._show(f"exploring at random: {progress.states:,} states seen, {self._elapsed()}")
 
     def tasks(self, what: str, done: int, of: int) -> None:
-        """Report how many tasks of a drill are done."""
+        """Report how many tasks of a drill, or simulations of a check, are done."""
+        self._name_findings()
         self._show(f"{done} of {of} {what} done, {self._elapsed()}")
 
     def preview(self, lines_for: Callable[[Terminal], Sequence[str]]) -> None:

@@ -37,11 +37,11 @@ def reductions_by_basis(result: CheckResult) -> Iterator[str]:
         yield "no reduction"
 
 
-def basis_in_plain_words(result: CheckResult, *, is_cluster: bool) -> Iterator[str]:
+def basis_in_plain_words(result: CheckResult) -> Iterator[str]:
     """The same without the names of reductions, and with the audit if it has ended well."""
     if result.coverage is not None or all(one.verdict is not Verdict.PROVED for one in result.properties):
         return
-    parts = ["a model of Kubernetes" if is_cluster else "the specification"]
+    parts = ["the specification"]
     if any(each.basis is Basis.PROMISE for each in result.reductions):
         parts.append("your promise of symmetry")
     if result.reductions and result.audit is not None and _has_ended_well(result.audit):

@@ -27,8 +27,13 @@ def scenario_lines(result: CheckResult) -> Iterator[str]:
         yield _beside_proofs(played)
     elif result.coverage is not None and played and not result.traces:
         yield _overlaps(played.overlapped)
+    yield from skipped_scenarios(result)
+
+
+def skipped_scenarios(result: CheckResult) -> Iterator[str]:
+    """A sentence for each reason why the scenarios of some workloads were not played."""
     refuted = {each.workload for each in result.cells if each.verdict is Verdict.REFUTED}
-    skipped = ((why, name) for names, why in played.skipped for name in names if name not in refuted)
+    skipped = ((why, name) for names, why in result.scenarios.skipped for name in names if name not in refuted)
     for why, names in grouped(skipped).items():
         yield _SKIPPED[why].format(some_of(dict.fromkeys(names)))
 

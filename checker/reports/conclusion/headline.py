@@ -1,0 +1,88 @@
+"""The first and the last line of a check of a cluster, which both follow from its conclusion."""
+
+from __future__ import annotations
+
+from collections import Counter
+from collections.abc import Iterator, Sequence
+
+from clusterproof.checker.inputs.targets.omissions import unread_count
+from clusterproof.checker.reports.conclusion.answers import is_expected
+from clusterproof.checker.reports.conclusion.reason import Reason
+from clusterproof.checker.reports.conclusion.report_data import ReportData
+from clusterproof.checker.reports.diagnostics.diagnostic import Diagnostic, Level
+from clusterproof.checker.results.cell import LIMITED, NONE_FOUND, NOT_ASKED, SIMULATED, UNCHANGED, EventCell
+from clusterproof.wording import counted, paragraph, series
+
+MAX_EVENTS = 2
+"""More are counted."""
+_IN_A_TALLY = {LIMITED: "PROVED with a caveat", NONE_FOUND: "without a counterexample", SIMULATED: "only simulated"}
+
+
+def first_line(outcome: ReportData, diagnostics: Sequence[Diagnostic]) -> str:
+    """The result, the number of workloads, the environment, the events, and how much was not read."""
+    workloads = _workloads(outcome)
+    text = counted(len(workloads), "affected workload" if outcome.since else "workload")
+    text += f" in {outcome.environment}" if outcome.environment else ""
+    text += f" since {outcome.since}" if outcome.since else ""
+    word, is_open = outcome.conclusion.word, outcome.conclusion.reason is Reason.UNDETERMINED
+    failing = workloads & {
+        e.about for e in outcome.answers if e.after and e.fails and (is_open or e.state == "finding")
+    }
+    if failing:
+        verb = "has" if len(failing) == 1 else "have"
+        text = f"{len(failing):,} of {text} {verb} {'no verdict' if is_open else 'an error'}"
+    elif qualifiers := [*_qualifiers(outcome, Counter(each.level for each in diagnostics))]:
+        word += f" {', '.join(qualifiers)}"
+    if events := _events(outcome):
+        text += f", under {series(events) if len(events) <= MAX_EVENTS else counted(len(events), 'event')}"
+    return paragraph(filter(None, (f"{word}: {text}", unread_count(outcome.omitted))))
+
+
+def _qualifiers(outcome: ReportData, levels: Counter[Level]) -> Iterator[str]:
+    """What keeps a pass from being a plain proof."""
+    if not outcome.conclusion.passes:
+        yield from [f"with {counted(levels[Level.ERROR], 'error')}"] if outcome.conclusion.grade == "bad" else []
+        return
+    reasons = {each.counts_as for each in outcome.answers}
+    if outcome.result.coverage or reasons & {Reason.NONE_FOUND, Reason.ALLOWED, Reason.EXCUSED}:
+        yield "without a full proof" if Reason.PROVED in reasons else "without a proof"
+    parts = [*dict.fromkeys(f"{each.state} findings" for each in outcome.answers if is_expected(each))]
+    parts += [counted(levels[Level.WARNING], "warning")] if levels[Level.WARNING] else []
+    if outcome.has_limits and Reason.NONE_FOUND not in reasons:
+        parts.append("caveats")
+    yield from [f"with {series(parts)}"] if parts else []
+
+
+def _workloads(outcome: ReportData) -> set[str]:
+    from clusterproof.models.kubernetes.setup.workloads import full_name, workloads_of  # loads the model
+
+    if outcome.subject.request.events:
+        return {each.workload for each in _asked_cells(outcome)}
+    return {full_name(each) for manifests in outcome.subject.applied for each in workloads_of(manifests)}
+
+
+def _asked_cells(outcome: ReportData) -> list[EventCell]:
+    return [each for each in outcome.result.cells if each.word not in (NOT_ASKED, UNCHANGED)]
+
+
+def _events(outcome: ReportData) -> list[str]:
+    return [*dict.fromkeys(each.event for each in _asked_cells(outcome))]
+
+
+def tally(outcome: ReportData) -> str:
+    """The number of cells with each word, where no whole table shows them; empty without cells."""
+    words = Counter(SIMULATED if each.word == SIMULATED else each.printed_word for each in _asked_cells(outcome))
+    counts = ", ".join(f"{count:,} {_IN_A_TALLY.get(word, word)}" for word, count in words.most_common())
+    return counts and f"Results for {series(_events(outcome))}: {counts}."
+
+
+def last_line(outcome: ReportData, diagnostics: Sequence[Diagnostic] = ()) -> str:
+    """The exit code with its reason. For a cluster, it also counts the errors, the warnings and the gaps."""
+    line = outcome.conclusion.exit_line()
+    if outcome.conclusion.reason is Reason.PROVED and outcome.has_limits:
+        line += ", with the caveats above"
+    if not outcome.subject.is_cluster:
+        return line
+    levels = Counter(each.level for each in diagnostics)
+    counts = ", ".join(counted(levels[each], each.value) for each in (Level.ERROR, Level.WARNING))
+    return "; ".join(filter(None, (line, counts, outcome.simulated_count, unread_count(outcome.omitted))))

@@ -1,0 +1,128 @@
+"""All errors and warnings of a check of a cluster."""
+
+from __future__ import annotations
+
+from collections.abc import Iterator, Mapping
+
+from clusterproof.checker.render.fixes import FIX
+from clusterproof.checker.render.short_names import Verbatim
+from clusterproof.checker.reports.conclusion.answers import Answer, is_expected
+from clusterproof.checker.reports.conclusion.gaps import Gap
+from clusterproof.checker.reports.conclusion.mistakes import JudgedMistake
+from clusterproof.checker.reports.conclusion.reason import Reason
+from clusterproof.checker.reports.conclusion.report_data import ReportData
+from clusterproof.checker.reports.diagnostics.diagnostic import Diagnostic, FlawKey, Level
+from clusterproof.checker.reports.diagnostics.news import NO_ANSWER, NOT_READ, no_answer
+from clusterproof.checker.reports.diagnostics.of_refutations import refutation_diagnostics, unrecovered_diagnostics
+from clusterproof.checker.results.codes import DOUBTFUL_CHECK, DOUBTFUL_INPUT, EXCEPTION, STRICT
+from clusterproof.checker.results.reasons import Growth, parts_of, without_counts
+from clusterproof.checker.results.stop_reason import FIRST_REFUTATION, BoundReached, StoppedBy, stopped_by
+from clusterproof.checker.results.verdict import Verdict
+from clusterproof.groups import grouped
+from clusterproof.wording import capitalized, series, some_of, with_full_stop
+
+_BOUNDS: Mapping[StoppedBy | None, str] = {
+    StoppedBy.STATES: "states",
+    StoppedBy.DEPTH: "depth",
+    StoppedBy.SECONDS: "seconds",
+}
+"""The names that `--bound` takes."""
+
+
+def check_diagnostics(outcome: ReportData) -> list[Diagnostic]:
+    """The errors, then the warnings, and then the notes, which only -v shows."""
+    found = [
+        *(_of_gap(each) for each in outcome.gaps if each.fails),
+        *_broken_now(outcome),
+        *(of_mistake(each) for each in outcome.judgement.mistakes if not is_expected(each.answer)),
+        *refutation_diagnostics(outcome),
+        *_without_verdict(outcome),
+        *unrecovered_diagnostics(outcome),
+        *_other_warnings(outcome),
+    ]
+    if not outcome.conclusion.passes and all(each.level is not Level.ERROR for each in found):
+        found.append(no_answer(outcome.evidence.message or capitalized(outcome.conclusion.reason.words)))
+    return sorted(dict.fromkeys(found), key=lambda each: [*Level].index(each.level))
+
+
+def of_mistake(judged: JudgedMistake) -> Diagnostic:
+    """The diagnostic for a mistake that is neither accepted nor known."""
+    mistake = judged.mistake
+    level = Level.NOTE if mistake.is_for_authors else Level.WARNING
+    return Diagnostic(
+        level=Level.ERROR if judged.fails else level,
+        code=mistake.code,
+        title=mistake.text,
+        place=mistake.place,
+        details=((FIX, mistake.fix),) if mistake.fix else (),
+        keys=(FlawKey((mistake.code,), mistake.objects),),
+    )
+
+
+def _of_gap(gap: Gap) -> Diagnostic:
+    if not gap.about:
+        return Diagnostic(level=Level.ERROR, code=STRICT if gap.reason is Reason.STRICT else NO_ANSWER, title=gap.text)
+    code = "refused" if gap.kind == "refused" else NOT_READ
+    return Diagnostic(level=Level.ERROR, code=code, title=Verbatim(gap.text), keys=(FlawKey((code,), (gap.about,)),))
+
+
+def _broken_now(outcome: ReportData) -> Iterator[Diagnostic]:
+    """What a dump shows is an error if an answer that it concerns fails. A counterexample has its own diagnostic."""
+    untraced = [each for each in outcome.answers if not (each.story and each.fails)]
+    needs_fix = True
+    for one in sorted(outcome.subject.contradictions, key=lambda each: each.verdict is not Verdict.REFUTED):
+        own = [each for each in untraced if one.concerns(each.about, each.after)]
+        level = Level.NOTE if any(each.is_excused or is_expected(each) for each in own) else Level.WARNING
+        level = Level.ERROR if any(each.fails for each in own) else level
+        details = []
+        if level is Level.ERROR and needs_fix:
+            needs_fix, option = False, f"--accept={one.about.rpartition('/')[2]}:{one.codes[0]}"
+            details = [(FIX, f"Resolve what is broken now. To judge only the rest, accept each, as with {option}.")]
+        yield Diagnostic(level=level, code=one.codes[0], title=one.text, details=tuple(details))
+
+
+def _without_verdict(outcome: ReportData) -> Iterator[Diagnostic]:
+    """One diagnostic for each reason. A cell or a property with a new finding needs no word on its other parts."""
+
+    def subject(answer: Answer) -> tuple[str, str]:
+        return (answer.about, answer.after) if answer.after else (answer.name, "")
+
+    refuted = {subject(each) for each in outcome.answers if each.state == "finding"}
+    found = []
+    for answer, one in outcome.judgement.answered:
+        is_open = answer.counts_as in (Reason.UNDETERMINED, Reason.ALLOWED) and not one.broken_now
+        is_told = subject(answer) in refuted or (refuted and parts_of(one.reason) == (FIRST_REFUTATION,))
+        if one.verdict is Verdict.ERROR or (is_open and (one.code or not is_told)):
+            found.append(((one.verdict, one.code, without_counts(one.reason)), answer))
+    for (verdict, code, reason), own in grouped(found).items():
+        level = Level.ERROR if own[0].fails else Level.WARNING
+        if code:  # its reason is a whole diagnostic
+            yield Diagnostic(level=level, code=code, title=reason)
+            continue
+        title = f"There is no verdict for {some_of(dict.fromkeys(subject(each)[0] for each in own))}"
+        events = series(dict.fromkeys(each.after for each in own if each.after), "or") if own[0].after else ""
+        yield Diagnostic(
+            level=level,
+            code=EXCEPTION if verdict is Verdict.ERROR else NO_ANSWER,
+            title=f"{title}, after {events}." if events else f"{title}.",
+            details=tuple(_why_undetermined(reason)),
+        )
+
+
+def _why_undetermined(reason: str) -> Iterator[tuple[str, str]]:
+    """The reason and its hints. If a bound has stopped the search, the fix says which bound to raise."""
+    parts = parts_of(reason)
+    first, (line, *hints) = next(iter(parts), ""), reason.split("\n")
+    is_at_bound, bound = isinstance(first, BoundReached), _BOUNDS.get(stopped_by(first))
+    if is_at_bound or bound:
+        line = f"The search stopped {'at' if is_at_bound else 'early:'} {with_full_stop(line)}"
+    yield "because", line
+    yield from (("", each.strip()) for each in hints)
+    if bound and not any(isinstance(each, Growth) for each in parts):
+        yield FIX, f"To search further, set a higher --bound {bound}=N."
+
+
+def _other_warnings(outcome: ReportData) -> Iterator[Diagnostic]:
+    of_input = [*outcome.subject.file_warnings, *(outcome.subject.doubtful if outcome.strict else ())]
+    for text in (*outcome.without_recovery, *outcome.warnings, *of_input):
+        yield Diagnostic(level=Level.WARNING, code=DOUBTFUL_INPUT if text in of_input else DOUBTFUL_CHECK, title=text)

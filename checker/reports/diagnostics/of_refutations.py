@@ -1,0 +1,126 @@
+"""The diagnostics for what a check of a cluster has refuted: one for each flaw, however many cells it breaks."""
+
+from __future__ import annotations
+
+from collections.abc import Iterator, Sequence
+from textwrap import dedent
+
+from attrs import evolve
+
+from clusterproof.checker.render.fixes import FIX, fix_rows
+from clusterproof.checker.render.outages.text import outage_lines
+from clusterproof.checker.render.phrases import reasons
+from clusterproof.checker.reports.conclusion.answers import Answer
+from clusterproof.checker.reports.conclusion.report_data import ReportData
+from clusterproof.checker.reports.diagnostics.change_diffs import with_diffs
+from clusterproof.checker.reports.diagnostics.diagnostic import INDENT, Diagnostic, FlawKey, Level, wrapped
+from clusterproof.checker.reports.diagnostics.findings import (
+    MAX_CHANGES,
+    MAX_REASONS,
+    MORE_LINES,
+    Finding,
+    findings,
+    step_lines,
+)
+from clusterproof.checker.reports.terminal.layout import Terminal
+from clusterproof.checker.results.codes import CODES, UNKNOWN_CAUSE
+from clusterproof.checker.results.diff import Diff
+from clusterproof.checker.results.result import PropertyResult
+from clusterproof.checker.results.trace import Trace
+from clusterproof.groups import grouped
+from clusterproof.suggested_changes import SuggestedChange
+from clusterproof.wording import limited, series, some_of
+
+
+def refutation_diagnostics(outcome: ReportData) -> Iterator[Diagnostic]:
+    """An error for each new flaw. What the dump itself refutes has the diagnostic of its contradiction."""
+    failing = [(answer, one) for answer, one in outcome.judgement.answered if answer.state == "finding"]
+    by_trace = grouped((id(trace), answer) for answer, one in failing for trace in one.traces)
+    for finding in _flaws([one for one in outcome.judgement.unexpected if one.traces]):
+        yield _of_flaw(finding, [answer for each in finding.traces for answer in by_trace[id(each)]], outcome)
+    for answer in (answer for answer, one in failing if not (one.traces or one.broken_now)):
+        code = next(iter(answer.codes), answer.name)
+        yield Diagnostic(level=Level.ERROR, code=code, title=answer.text, place=answer.place)
+
+
+def unrecovered_diagnostics(outcome: ReportData) -> Iterator[Diagnostic]:
+    """A warning for what never recovers from an event that the user has not asked about."""
+    for finding in _flaws(outcome.result.unrecovered):
+        events = [*dict.fromkeys(event for trace in finding.traces for event in trace.events)]
+        title = (
+            f"{some_of(finding.objects)} did not recover in a simulation of the event {series(events, 'or')}. "
+            f"To fail on that, add {' '.join(f'--event {each}' for each in events)}."
+        )
+        yield evolve(_of_flaw(finding, (), outcome), level=Level.WARNING, title=title)
+
+
+def _flaws(refuted: Sequence[PropertyResult]) -> Iterator[Finding]:
+    """Findings of different properties are one flaw if the same changes of the same objects mend them."""
+
+    def remedy(finding: Finding) -> object:
+        changes = dict(fix_rows(finding.traces)).get(FIX, ())
+        return frozenset(changes) if any(SuggestedChange.of(each).object_name for each in changes) else id(finding)
+
+    for own in grouped((remedy(each), each) for each in findings(refuted)).values():
+        objects = tuple(dict.fromkeys(name for each in own for name in each.objects))
+        yield evolve(own[0], objects=objects, traces=tuple(trace for each in own for trace in each.traces))
+
+
+def _of_flaw(finding: Finding, answers: Sequence[Answer], outcome: ReportData) -> Diagnostic:
+    first = finding.traces[0]
+    codes = dict.fromkeys(code for each in finding.traces for code in each.codes)
+    code = next((each for each in first.codes if each != UNKNOWN_CAUSE and each in CODES), "")
+    diffs: list[Diff] = []
+    rows = [*_causes(finding, is_explained=bool(code))]
+    if len(codes) > 1:
+        rows.append(("codes", [", ".join(codes)]))  # --accept needs them all
+    for heading, changes in finding.fixes(MAX_CHANGES):
+        shown = [with_diffs(each, outcome.subject.applied) for each in changes]
+        rows.append((heading, [str(text) for text, _ in shown] if heading == FIX else changes))
+        if heading == FIX:  # a diff without a heading would pass for a fix that works
+            diffs += (diff for _, own in shown for diff in own)
+    return Diagnostic(
+        level=Level.ERROR,
+        code=code or first.property_name,
+        title=_title(finding, answers, "" if first.property_name in outcome.subject.named else code),
+        place=next((each.place for each in answers if each.place), ""),
+        diffs=tuple(dict.fromkeys(diffs)),
+        details=tuple(("" if number else label, line) for label, lines in rows for number, line in enumerate(lines)),
+        listings=_steps(first, outcome.terminal, is_explained=bool(code)),
+        keys=tuple(dict.fromkeys(FlawKey((code,), (each.about,)) for each in answers for code in each.codes)),
+    )
+
+
+def _title(finding: Finding, answers: Sequence[Answer], code: str) -> str:
+    """The cause of a failure to recover, or else the properties. Then come the objects and the events."""
+    if finding.outnumbered_pods:
+        return f"{finding.lack_of_pods}."
+    events = [*dict.fromkeys(each.after for each in answers if each.after)]
+    objects = some_of(dict.fromkeys(each.about for each in answers) if events else finding.objects)
+    if events:
+        objects += f", after {series(events, 'or')}" if finding.traces[0].events else ", even without an event"
+    if code and events:
+        return f"{CODES[code].summary}: {objects}."
+    names = dict.fromkeys(each.property_name for each in finding.traces)
+    refuted = f"{series(names)} {'is' if len(names) == 1 else 'are'} REFUTED"
+    return f"{refuted} for {objects}." if objects else f"{refuted}."
+
+
+def _causes(finding: Finding, *, is_explained: bool) -> Iterator[tuple[str, list[str]]]:
+    first = finding.traces[0]
+    if first.summary or not first.cells:  # otherwise the title has the event
+        yield "events", [first.summary] if first.summary else limited(finding.event_lines(), MAX_REASONS, MORE_LINES)
+    for heading, lines in reasons(first, brief=True, with_fixes=False):
+        if heading != "expected" or not is_explained:
+            yield "because" if heading == "happened" else heading, limited(lines, MAX_REASONS, MORE_LINES)
+
+
+def _steps(trace: Trace, terminal: Terminal, *, is_explained: bool) -> tuple[tuple[str, tuple[str, ...]], ...]:
+    """The steps of an outage, of a finding that no diagnosis explains, and of one with the user's own code."""
+    width, lines = terminal.width - INDENT - 2, []
+    if trace.outage:
+        lines = dedent("\n".join(outage_lines(trace.outage, terminal.width, "", terminal.names))).splitlines()
+    is_own = any(each.is_own for each in trace.steps) or (trace.why is not None and trace.why.is_own)
+    if is_own or not (is_explained or trace.outage):
+        lines = [part for line in step_lines(trace, width) for part in wrapped(line, width)]
+    return (("steps", tuple(lines)),) if lines else ()

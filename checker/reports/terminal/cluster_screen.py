@@ -1,0 +1,133 @@
+"""The first screen for a cluster: the answer, the errors and warnings, the table, and what the answer rests on."""
+
+from __future__ import annotations
+
+from collections.abc import Iterator, Sequence
+
+from attrs import evolve
+
+from clusterproof.checker.render.escape import printable
+from clusterproof.checker.render.text import trace_text
+from clusterproof.checker.reports.conclusion.headline import first_line, last_line, tally
+from clusterproof.checker.reports.conclusion.reason import Reason
+from clusterproof.checker.reports.conclusion.report_data import ReportData
+from clusterproof.checker.reports.conclusion.room_answer import room_answer
+from clusterproof.checker.reports.diagnostics.diagnostic import Diagnostic, Level, check_block
+from clusterproof.checker.reports.terminal.advice import with_more_workers
+from clusterproof.checker.reports.terminal.event_table import event_table, fits_a_screen, meaning
+from clusterproof.checker.reports.terminal.first_screen import extent, shown_runs
+from clusterproof.checker.reports.terminal.layout import Terminal, joined_sections
+from clusterproof.checker.reports.terminal.passages import kinds_first, passages
+from clusterproof.checker.results.verdict import Verdict, combined
+from clusterproof.groups import grouped
+from clusterproof.wording import counted
+
+MAX_SHOWN = {Level.ERROR: 5, Level.WARNING: 3}
+MAX_LINES = 32
+"""Beyond this height of the errors or of the warnings, further ones get only their title and their place."""
+
+
+def cluster_screen(outcome: ReportData, diagnostics: Sequence[Diagnostic], changes: str) -> str:
+    """The short report; `details` has everything. changes: those since the baseline."""
+    terminal = outcome.terminal
+    sections = [
+        heading_lines(outcome, diagnostics),
+        *(lines for level in MAX_SHOWN for lines in _sections([e for e in diagnostics if e.level is level], terminal)),
+        *([trace_text(each, "", terminal.width).rstrip()] for each in outcome.result.error_traces[:1]),
+        changes.splitlines(),
+        *shown_runs(outcome),
+        event_table(outcome, is_whole=False),
+        [line for heading, own in passages(outcome) for line in _passage_lines(heading, own, terminal)],
+        [*_hints(outcome, diagnostics), last_line(outcome, diagnostics)],
+    ]
+    return joined_sections(sections)
+
+
+def heading_lines(outcome: ReportData, diagnostics: Sequence[Diagnostic]) -> list[str]:
+    """The first line, which is never wrapped, and the sentences that complete the answer."""
+    terminal, word = outcome.terminal, outcome.conclusion.word
+    first = terminal.paint(word, word) + printable(first_line(outcome, diagnostics)).removeprefix(word)
+    others = answer_sentences(outcome, has_table=fits_a_screen(outcome))
+    return [first, *(line for each in others for line in terminal.paragraph(each))]
+
+
+def answer_sentences(outcome: ReportData, *, has_table: bool) -> Iterator[str]:
+    """Whether a worker can be lost, and what has passed. has_table: whether the reader sees every cell."""
+    if answer := room_answer(outcome):
+        yield answer.sentence
+    if outcome.result.coverage is not None:
+        yield f"The random search is not a proof: {extent(outcome)}."
+    if not outcome.has_table:
+        yield from _properties(outcome)
+        return
+    if not has_table:
+        yield tally(outcome)
+    is_proved = any(each.verdict is Verdict.PROVED for each in outcome.result.cells)
+    if outcome.subject.named or (is_proved and outcome.conclusion.passes):
+        yield meaning(outcome)
+
+
+def _properties(outcome: ReportData) -> Iterator[str]:
+    """The properties that have passed. Those that no manifests can break are counted, unless the user names them."""
+    from clusterproof.models.kubernetes.explain.limits import LAWS  # loads the model
+
+    passed = []
+    for name, own in grouped((one.name, one) for one in outcome.result.properties if one.verdict).items():
+        if all(one.verdict is Verdict.PROVED for one in own):
+            passed.append(("PROVED, but with caveats" if any(one.caveats for one in own) else "PROVED", name))
+        elif any(one.found_nothing for one in own) and combined(one.verdict for one in own) is Verdict.UNDETERMINED:
+            passed.append(("No counterexample", name))
+    for words, names in grouped(passed).items():
+        shown = [name for name in names if name not in LAWS or outcome.subject.named] or names
+        laws = [f"and {len(names) - len(shown)} that no manifest can break"] if shown != names else []
+        yield f"{words}: {', '.join([*shown, *laws])}."
+
+
+def _sections(found: Sequence[Diagnostic], terminal: Terminal) -> Iterator[list[str]]:
+    """The first diagnostics of one level, and the codes of the others."""
+    found, lines = kinds_first(found, lambda each: each.code), list[str]()
+    limit = MAX_SHOWN[found[0].level] if found else 0
+    for each in found[:limit]:
+        block = check_block(_with_first_step(each), terminal)
+        if lines and len(lines) + len(block) > MAX_LINES:
+            block = check_block(evolve(each, diffs=(), details=(), listings=()), terminal)
+        lines += block
+    if rest := found[limit:]:
+        codes = ", ".join(dict.fromkeys(each.code for each in rest))
+        lines += terminal.paragraph(f"-v shows {counted(len(rest), f'more {rest[0].level.value}')}: {codes}.")
+    yield lines
+
+
+def _with_first_step(found: Diagnostic) -> Diagnostic:
+    """The text of a fix has all its steps, so the screen needs only the edit that comes first."""
+    first = next((each.heading for each in found.diffs if each.heading), "")
+    return evolve(found, diffs=tuple(evolve(each, heading="") for each in found.diffs if each.heading in ("", first)))
+
+
+def _passage_lines(heading: str, sentences: Sequence[str], terminal: Terminal) -> Iterator[str]:
+    first, *others = map(terminal.names.sentence, sentences)
+    yield from terminal.with_full_names.paragraph(f"{heading}: {first}", "    ")
+    yield from (line for each in others for line in terminal.with_full_names.paragraph(f"  {each}", "    "))
+
+
+def _hints(outcome: ReportData, diagnostics: Sequence[Diagnostic]) -> Iterator[str]:
+    """The files that were written, and how to see more. A command stays on one line, so that it can be copied."""
+    evidence, is_open = outcome.evidence, outcome.conclusion.reason is Reason.UNDETERMINED
+    texts = [
+        outcome.result.verified,
+        evidence.message,
+        evidence.warning,
+        *(outcome.subject.together[:1] if is_open else ()),
+    ]
+    yield from (line for each in texts for line in outcome.terminal.paragraph(each))
+    yield from (printable(f"To {goal}: {command}") for command, goal in with_more_workers(outcome))
+    if evidence.files:
+        yield printable(
+            f"Wrote {counted(len(evidence.files), 'file')} with the traces and pictures to {evidence.files[0].parent}."
+        )
+    elif any(one.traces for one in outcome.judgement.unexpected):
+        yield "Add --html FILE or --out DIR for a picture, and -v for every step."
+    elif notes := sum(each.level is Level.NOTE for each in diagnostics):
+        yield f"Add -v for {counted(notes, 'note')} and the details."
+    else:
+        yield "Add -v for the details."

@@ -1,0 +1,139 @@
+"""The short passages below the findings about a cluster: what may wait, what is relied on, and what is unchecked."""
+
+from __future__ import annotations
+
+from collections.abc import Callable, Hashable, Iterable, Iterator
+from typing import TypeVar
+
+from clusterproof.assumption_kinds import DetailLine, ShortForm, SourceAssumption, SpecificAssumption
+from clusterproof.checker.check.obligations import skipped_without_warning
+from clusterproof.checker.inputs.targets.omissions import needed_values, sentence, summary
+from clusterproof.checker.render.short_names import Verbatim
+from clusterproof.checker.reports.conclusion.acceptance import accepted_lines
+from clusterproof.checker.reports.conclusion.report_data import ReportData
+from clusterproof.checker.reports.conclusion.room_answer import room_answer
+from clusterproof.checker.reports.conclusion.unread import unknown_pod_lines
+from clusterproof.checker.reports.terminal.advice import stopped_at_first
+from clusterproof.checker.reports.terminal.capacity import capacity_sentence
+from clusterproof.checker.reports.terminal.proof_basis import audit_lines, merged_limits, notes_on_names
+from clusterproof.checker.reports.terminal.scenario_lines import skipped_scenarios
+from clusterproof.checker.results.account import Exemption
+from clusterproof.checker.results.capacity import Fit
+from clusterproof.checker.results.cell import NOT_ASKED, ZONE_LOST
+from clusterproof.checker.results.verdict import Verdict
+from clusterproof.groups import grouped
+from clusterproof.wording import capitalized, counted, limited, listed, series, some_of, with_full_stop
+
+MAX_NAMES = 3
+MAX_CAVEATS = 4
+MAX_PHRASES = 6
+MORE = "more (-v)"
+T = TypeVar("T")
+
+
+def passages(outcome: ReportData) -> list[tuple[str, list[str]]]:
+    """Each heading with its sentences."""
+    subject, request = outcome.subject, outcome.subject.request
+    known = dict.fromkeys(f"{e.about} ({e.after or e.name})" for e in outcome.answers if e.state == "known")
+    needs_scope = not request.events or request.faults or request.actions
+    found = {
+        "May wait": _waiting(outcome),
+        "Capacity": _capacity(outcome),
+        "Accepted": accepted_lines(outcome.answers),
+        "Known from before": [listed(known)],
+        "Scope": [subject.scope if needs_scope else ""],
+        "Part": [subject.part.description if subject.part else ""],
+        "Caveats": _caveats(outcome),
+        "Assumed": _assumed(outcome),
+        "Not checked": ["; ".join(_unchecked(outcome))],
+    }
+    return [(heading, lines) for heading, own in found.items() if (lines := [*map(_ended, filter(None, own))])]
+
+
+def _ended(text: str) -> str:
+    return text if isinstance(text, Verbatim) else with_full_stop(text)
+
+
+def kinds_first(items: Iterable[T], kind: Callable[[T], Hashable]) -> list[T]:
+    """One item of each kind, and then the others, so that a list that is cut loses only repetitions."""
+    alike = grouped((kind(each), each) for each in items).values()
+    return [*(own[0] for own in alike), *(each for own in alike for each in own[1:])]
+
+
+def _waiting(outcome: ReportData) -> Iterator[str]:
+    """Each workload once, with the first of its reasons."""
+    by_workload = grouped((each.workload, each) for each in outcome.result.cells if each.may_wait)
+    waits = (
+        ((series(sorted({"zone" if e.event == ZONE_LOST else "node" for e in own}), "or"), own[0].excuse), name)
+        for name, own in by_workload.items()
+    )
+    for (unit, why), names in grouped(waits).items():
+        yield f"pods of {some_of(names, MAX_NAMES)}, until a lost {unit} returns, because {why}"
+    exempt = (each.about for each in outcome.subject.account if each.answer is Exemption.MAY_WAIT)
+    if others := dict.fromkeys(each for each in exempt if each not in by_workload):
+        yield f"pods of {some_of(others, MAX_NAMES)}, until their node returns"
+
+
+def _capacity(outcome: ReportData) -> Iterator[str]:
+    """A count that fits in every order adds nothing to cells that all have an answer."""
+    is_open = not outcome.has_table or any(each.verdict is Verdict.UNDETERMINED for each in outcome.result.cells)
+    telling = (e for e in outcome.subject.capacity if e.worst.fit is not Fit.EVERY_ORDER or (is_open and e.is_asked))
+    answer = room_answer(outcome)
+    yield " ".join([*map(capacity_sentence, telling), *([answer.counted] if answer else [])])
+
+
+def _caveats(outcome: ReportData) -> Iterator[str]:
+    subject, result = outcome.subject, outcome.result
+    own = (each for each in result.shown_caveats if each not in subject.input_limits)
+    limits = kinds_first(merged_limits(own, MAX_NAMES), lambda each: each.kind)
+    yield from limited([*map(str, limits)], max(MAX_CAVEATS, len({each.kind for each in limits})) + 1, MORE)
+    yield from (capitalized(each.briefly()) for each in subject.input_limits)
+    yield from needed_values(subject.inputs.folders if subject.inputs else ())
+    yield from subject.blind_spots.values()
+    yield from (each for each in subject.excused if not isinstance(each, SpecificAssumption))
+    yield from unknown_pod_lines(subject, result)
+    yield from skipped_scenarios(result)
+    yield from notes_on_names(result)
+    yield from map(capitalized, audit_lines(result, brief=True))
+
+
+def _assumed(outcome: ReportData) -> Iterator[str]:
+    """The short forms in one sentence, and then the assumptions that have none. Those about sources are never cut."""
+    subject = outcome.subject
+    sources = [e for e in (subject.inputs.assumed if subject.inputs else ()) if isinstance(e, SourceAssumption)]
+    others = [each for each in outcome.assumed if isinstance(each, SpecificAssumption) and each not in sources]
+    others = [each for each in others if not (isinstance(each, DetailLine) and outcome.has_table)]
+    read = [*(each.short for each in sources), *(each.short for each in subject.notices if not each.is_unchecked)]
+    yield "; ".join([*_phrases(read), *limited(_phrases(each.short for each in others), MAX_PHRASES, MORE)])
+    yield from (each for each in sources if each.short is None)
+    yield from limited([each for each in others if each.short is None], MAX_NAMES, MORE)
+
+
+def _phrases(forms: Iterable[ShortForm | None]) -> list[str]:
+    phrases = []
+    for words, lists in grouped(filter(None, forms)).items():
+        names = dict.fromkeys(name for each in lists for name in each)
+        phrases.append(words.replace("{names}", some_of(names, MAX_NAMES)) if names else words)
+    return phrases
+
+
+def _unchecked(outcome: ReportData) -> Iterator[str]:
+    subject, result = outcome.subject, outcome.result
+    if not subject.request.names_a_question:
+        yield "rollouts, drains and lost nodes (--event all)"
+    yield f"{'downtime' if subject.request.events else 'the length of outages'} (clusterproof drill); stored data"
+    yield from _phrases(e.short for e in subject.excused if isinstance(e, SpecificAssumption))
+    yield from _phrases(each.short for each in subject.notices if each.is_unchecked)
+    rows = grouped((each.workload, each.is_unchanged) for each in result.cells if each.word != NOT_ASKED)
+    if unchanged := sum(all(each) for each in rows.values()):
+        yield f"{counted(unchanged, 'workload')} whose recovery the change does not affect"
+    skipped = [
+        *skipped_without_warning(subject.system, result.properties),
+        *(e for e in result.properties if e.untested),
+    ]
+    reasons = grouped((one.reason, one.name) for one in (result.not_checked if outcome.judgement.is_empty else skipped))
+    yield from (f"{listed(dict.fromkeys(names))} ({why})" for why, names in [*reasons.items()][:MAX_NAMES])
+    if stopped_at_first(outcome):
+        yield "the rest, because --stop-at-first ended the search"
+    omitted = [each for each in outcome.omitted if each not in outcome.errors]
+    yield from map(sentence, omitted) if len(omitted) <= 1 else [summary(omitted)]
