@@ -8,7 +8,7 @@ from __future__ import annotations
 from collections.abc import Callable, Iterator
 
 from clusterproof import Claims, StepInfo, Whenever, claim, leads_to, step
-from clusterproof.assumption_kinds import SpecificAssumption
+from clusterproof.assumption_kinds import ShortForm, SpecificAssumption
 from clusterproof.equal_names import ignores_names
 from clusterproof.models.kubernetes.components import apiserver, etcd, kubelet, node_objects
 from clusterproof.models.kubernetes.components.container_runtime import runs
@@ -85,7 +85,8 @@ def excused_workloads(scope: ClusterScope) -> Iterator[SpecificAssumption]:
     nodes = [node for n, node in scope.nodes.items() if n in scope.control_planes]
     for pool in pod_pools(scope):
         if any(may_run_on(each.spec, node) for each in pool.templates for node in nodes):
-            yield SpecificAssumption(f"Pods of {pool.name} need not survive on a stopped control-plane node.")
+            short = ShortForm("{names} may stop with a control-plane node", (pool.name,))
+            yield SpecificAssumption(f"Pods of {pool.name} need not survive on a stopped control-plane node.", short)
 
 
 def _is_to_stop(c: Cluster, p: PodId) -> bool:

@@ -10,7 +10,7 @@ from collections.abc import Callable, Iterator, Sequence
 import attrs
 from attrs import field
 
-from clusterproof.assumption_kinds import SpecificAssumption
+from clusterproof.assumption_kinds import ShortForm, SpecificAssumption
 from clusterproof.checker.inputs.clusters.events.catalogue import CHECKED_EVENTS
 from clusterproof.checker.inputs.clusters.facts.dependencies.dependency import service_name
 from clusterproof.checker.inputs.clusters.facts.dependencies.modelled import with_needs
@@ -71,7 +71,7 @@ class Playback:
             simulated = {getattr(sizes, size) for size, run in runs if run.is_deployed and not run.unfinished}
             if others := sorted(simulated - {sizes.min}):
                 line += f" With {series(map(str, others))} pods, it was only tested by simulated runs."
-            yield SpecificAssumption(line)
+            yield SpecificAssumption(line, ShortForm("{names} at the autoscaler's minimum", (name,)))
 
     def _left_of(self, record: Simplification, question: Question) -> Iterator[Simplification]:
         """A record itself, what a failure has made of it, or nothing if it is answered."""

@@ -13,7 +13,7 @@ from typing import Any
 import attrs
 from attrs import field
 
-from clusterproof.assumption_kinds import SpecificAssumption
+from clusterproof.assumption_kinds import ShortForm, SpecificAssumption
 from clusterproof.checker import work_clock
 from clusterproof.checker.check.selection import report_refuted
 from clusterproof.checker.inputs.clusters.subjects import chosen_properties
@@ -102,7 +102,9 @@ def _stand_ins_in_findings(plan: EventPlan, result: CheckResult) -> Iterator[str
     refuted = {one.object_name for one in result.properties if one.verdict is Verdict.REFUTED}
     for name, each in plan.whole.dumped.stand_ins.items():
         if name in refuted and name != str(each.owner):
-            yield SpecificAssumption(f"{each.owner} is assumed to replace its pods like a {Ref.named(name).kind}.")
+            kind = Ref.named(name).kind
+            short = ShortForm(f"pods of {{names}} are replaced as in a {kind}", (str(each.owner),))
+            yield SpecificAssumption(f"{each.owner} is assumed to replace its pods like a {kind}.", short)
 
 
 def _unplanned_result(subject: Subject, why: StopReason) -> CheckResult:

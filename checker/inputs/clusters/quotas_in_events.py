@@ -11,7 +11,7 @@ from collections.abc import Collection, Iterator, Sequence
 
 import attrs
 
-from clusterproof.assumption_kinds import DetailLine, SpecificAssumption
+from clusterproof.assumption_kinds import DetailLine, ShortForm, SpecificAssumption
 from clusterproof.checker.inputs.clusters.facts.injections import injectors_of
 from clusterproof.checker.inputs.clusters.inputs import Inputs
 from clusterproof.checker.inputs.clusters.present.owners import listed_pods, own_and_other_pods
@@ -112,7 +112,8 @@ def _with_dumped_sizes(inputs: Inputs, dumped: CountedPods) -> Inputs:
 
     applied = tuple(with_pod_specs(each, sized) for each in inputs.applied)
     why = "are larger than their template. For quotas, new pods are assumed to be just as large."
-    lines = [SpecificAssumption(f"The running pods of {some_of(larger)} {why}")] if larger else []
+    short = ShortForm("new pods of {names} as large as the running ones", tuple(larger))
+    lines = [SpecificAssumption(f"The running pods of {some_of(larger)} {why}", short)] if larger else []
     return attrs.evolve(inputs, applied=applied, assumed=(*inputs.assumed, *lines))
 
 

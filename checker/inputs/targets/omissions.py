@@ -9,7 +9,7 @@ from collections.abc import Iterable, Iterator, Sequence
 from pathlib import Path
 from typing import TYPE_CHECKING
 
-from clusterproof.assumption_kinds import SourceAssumption
+from clusterproof.assumption_kinds import ShortForm, SourceAssumption
 from clusterproof.checker.inputs.targets.errors import UsageError, shown
 from clusterproof.groups import grouped
 from clusterproof.wording import counted, limited, listed, some_of
@@ -185,25 +185,31 @@ def needed_values(folders: Iterable[Deployed]) -> Iterator[str]:
 def _about_namespaces(units: Sequence[Rendered]) -> Iterator[str]:
     from clusterproof.checker.inputs.repository.made_up_namespaces import ADVICE
 
-    likely = ((e.likely_namespace, _name(e.unit)) for e in units if e.guessed_namespace and e.likely_namespace)
+    likely = [(e.likely_namespace, _name(e.unit)) for e in units if e.guessed_namespace and e.likely_namespace]
     if places := [f"{namespace} for {listed(names, MAX_UNITS)}" for namespace, names in grouped(likely).items()]:
-        yield f"The namespace is {'; '.join(limited(places, MAX_UNITS, 'more'))}, as other objects suggest."
-    if apart := [_name(each.unit) for each in units if each.made_up_namespace]:
-        yield f"A made-up namespace keeps {listed(apart, MAX_UNITS)} apart from other sources. {ADVICE}"
+        line = f"The namespace is {'; '.join(limited(places, MAX_UNITS, 'more'))}, as other objects suggest."
+        yield SourceAssumption(line, ShortForm("a guessed namespace for {names}", tuple(name for _, name in likely)))
+    if apart := tuple(_name(each.unit) for each in units if each.made_up_namespace):
+        line = f"A made-up namespace keeps {listed(apart, MAX_UNITS)} apart from other sources. {ADVICE}"
+        yield SourceAssumption(line, ShortForm("a made-up namespace for {names}", apart))
 
 
 def rendering_assumptions(folders: Iterable[Deployed]) -> Iterator[str]:
     """What was assumed to render the charts. The first screen has those that are a SourceAssumption."""
     units = [unit for each in folders for unit in (*each.units, *each.empty)]
-    yield from map(SourceAssumption, _about_namespaces(units))
+    yield from _about_namespaces(units)
     if stand_ins := [each for unit in units for each in unit.stand_ins]:
         pairs = dict.fromkeys(f"{each.published} ({each.shown})" for each in stand_ins)
         which = "The published chart" if len(pairs) == 1 else "Each published chart"
         failed = " A download failed." if any(each.download_failed for each in stand_ins) else ""
-        yield SourceAssumption(f"{which} is the same as the local one: {listed(pairs, MAX_UNITS)}.{failed}")
+        words = "the published chart equals the local {names}" + (" (a download failed)" if failed else "")
+        short = ShortForm(words, tuple(dict.fromkeys(each.shown for each in stand_ins)))
+        yield SourceAssumption(f"{which} is the same as the local one: {listed(pairs, MAX_UNITS)}.{failed}", short)
     looked_up = [(unit, each) for unit in units for each in unit.looked_up]
     if others := [(unit, each) for unit, each in looked_up if each.kind != "Secret"]:
-        yield SourceAssumption(f"Helm's `lookup` finds nothing, which may {_effects(others)}.")
+        charts = tuple(dict.fromkeys(_name(unit.unit) for unit, _ in others))
+        short = ShortForm("`lookup` finds nothing in {names}", charts)
+        yield SourceAssumption(f"Helm's `lookup` finds nothing, which may {_effects(others)}.", short)
     if secrets := [(unit, each) for unit, each in looked_up if each.kind == "Secret"]:
         yield f"Helm's `lookup` finds no earlier passwords, which may {_effects(secrets)}."
 

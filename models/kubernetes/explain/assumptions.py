@@ -5,7 +5,7 @@ from __future__ import annotations
 from collections.abc import Iterator, Sequence
 from typing import Any
 
-from clusterproof.assumption_kinds import DetailLine, SpecificAssumption, UnmodelledObject
+from clusterproof.assumption_kinds import DetailLine, ShortForm, SpecificAssumption, UnmodelledObject
 from clusterproof.models.kubernetes.api import Manifests, PodSpec, Service
 from clusterproof.models.kubernetes.api.admission import Webhook, WebhookConfiguration
 from clusterproof.models.kubernetes.api.jobs import CronJob
@@ -36,6 +36,7 @@ from clusterproof.models.kubernetes.state.autoscaler_scope import AutoscalerScop
 from clusterproof.models.kubernetes.state.names import AutoscalerId, DeploymentId, ReplicaSetId, StatefulSetId, VolumeId
 from clusterproof.models.kubernetes.state.scope import ClusterScope
 from clusterproof.models.kubernetes.state.traffic_scope import TrafficScope
+from clusterproof.wording import series
 
 NODE_DISK, NETWORK_DISK = VolumeId("local disk"), VolumeId("network disk")
 
@@ -54,6 +55,10 @@ HIGHEST_SCORE = (
     "without other pods)"
 )
 """Replaces the first of ALWAYS if the scheduler uses scores. {size} stands for the size of the nodes."""
+
+_EXISTENCE = "the existence of {names}"
+_OPEN_PORTS = "open probe ports on {names}"
+_WITHIN_LIMITS = "usage stays within {names}"
 
 
 def assumptions(
@@ -90,12 +95,12 @@ def assumptions(
     lines += _autoscaler_assumptions(scope, applied)
     lines += _admission_assumptions(scope, applied)
     lines += _storage_assumptions(scope, applied)
-    specific = _read_but_without_effect(applied)
-    specific += [] if scores_decide else _preferences(applied)
-    specific += dict.fromkeys(_probes(scope, applied))  # a workload that is applied again is named once
-    specific += _changed_later(applied)
-    specific += _assumed_to_exist(scope, applied)
-    return (*lines, *map(_as_specific, specific))
+    lines += _read_but_without_effect(applied)
+    lines += [] if scores_decide else _preferences(applied)
+    lines += dict.fromkeys(_probes(scope, applied))  # a workload that is applied again is named once
+    lines += _changed_later(applied)
+    lines += _assumed_to_exist(scope, applied)
+    return tuple(lines)
 
 
 def _equal_objects(scope: ClusterScope, found: StableStates) -> Iterator[str]:
@@ -107,8 +112,9 @@ def _equal_objects(scope: ClusterScope, found: StableStates) -> Iterator[str]:
         yield f"the pods {pods[0]}, {pods[1]}, ..."
 
 
-def _as_specific(line: str) -> SpecificAssumption:
-    return line if isinstance(line, SpecificAssumption) else SpecificAssumption(line)
+def _specific(text: str, words: str, *names: Ref | str) -> SpecificAssumption:
+    """A sentence with its short form."""
+    return SpecificAssumption(text, ShortForm(words, tuple(map(str, names))))
 
 
 def _assumed_to_exist(scope: ClusterScope, applied: Sequence[Manifests]) -> list[str]:
@@ -119,21 +125,21 @@ def _assumed_to_exist(scope: ClusterScope, applied: Sequence[Manifests]) -> list
     }
     wanted = [f"ConfigMap/{m}" for m, versions in scope.config_maps.items() if not versions[0].source.file]
     for manifests in applied:
-        for _, namespace, spec in _pods_of(manifests):
+        for owner, _, spec in _pods_of(manifests):
             for each in spec.required_objects:
                 kind, _, name = each.partition("/")
                 if (kind, name) not in MADE_IN_EACH_NAMESPACE:
-                    wanted.append(f"{kind}/{name if kind == 'RuntimeClass' else qualified(namespace, name)}")
+                    wanted.append(f"{kind}/{name if kind == 'RuntimeClass' else qualified(owner.namespace, name)}")
     for_starts = set(wanted)
     for s, pods in scope.pods_of_service.items():
         selector = scope.services[s].selector
         if selector and not pods and (scope.others_make_pods or selects_a_leader(selector)):
             wanted.append(f"pods of Service/{s}")
     missing = [each for each in dict.fromkeys(wanted) if each not in given]
-    line = DetailLine if for_starts.isdisjoint(missing) else SpecificAssumption
-    return (
-        [line(f"These objects are in no manifest, and are assumed to exist: {', '.join(missing)}.")] if missing else []
-    )
+    line = f"These objects are in no manifest, and are assumed to exist: {', '.join(missing)}."
+    if needed := [each for each in missing if each in for_starts]:
+        return [_specific(line, _EXISTENCE, *needed)]
+    return [DetailLine(line)] if missing else []
 
 
 def _control_planes(scope: ClusterScope) -> tuple[str, ...]:
@@ -154,8 +160,12 @@ def _read_but_without_effect(applied: Sequence[Manifests]) -> list[str]:
     lines: list[str] = []
     for manifests in applied:
         named: list[Any] = [*manifests.deployments, *manifests.stateful_sets, *manifests.daemon_sets, *manifests.jobs]
-        lines += [f"The finalizers of {_placed(each)} are ignored." for each in named if each.metadata.finalizers]
-        for name, _, spec in _pods_of(manifests):
+        lines += [
+            _specific(f"The finalizers of {_placed(each)} are ignored.", "no finalizer blocks {names}", Ref.to(each))
+            for each in named
+            if each.metadata.finalizers
+        ]
+        for _, name, spec in _pods_of(manifests):
             if spec.init_containers:
                 lines.append(DetailLine(f"In {name}, {_initialization(spec)}."))
         lines += _policies_of_jobs(manifests)
@@ -171,16 +181,20 @@ def _read_but_without_effect(applied: Sequence[Manifests]) -> list[str]:
 def _runs(cron_job: CronJob) -> str:
     """The assumption about the runs of a CronJob."""
     if not scheduled_times(cron_job):
-        return f"The schedule of {_placed(cron_job)} is never due, and nobody is assumed to start it by hand."
-    return f"Only {CRON_JOB_RUNS} runs of {_placed(cron_job)} are checked, beginning with the start of a year."
+        line = f"The schedule of {_placed(cron_job)} is never due, and nobody is assumed to start it by hand."
+        return _specific(line, "nobody starts {names} by hand", Ref.to(cron_job))
+    line = f"Only {CRON_JOB_RUNS} runs of {_placed(cron_job)} are checked, beginning with the start of a year."
+    return _specific(line, f"only {CRON_JOB_RUNS} runs of {{names}}", Ref.to(cron_job))
 
 
 def _local_traffic(service: Service) -> str:
     """The assumption about a Service with internalTrafficPolicy Local."""
     name = _placed(service)
     if service.type in ("NodePort", "LoadBalancer"):
-        return f"The internalTrafficPolicy of {name} is ignored, because only connections to its node port are checked."
-    return f"{name} has internalTrafficPolicy Local, and counts as available while a pod on any one node answers."
+        line = f"The internalTrafficPolicy of {name} is ignored, because only connections to its node port are checked."
+        return _specific(line, "only node port traffic to {names}", Ref.to(service))
+    line = f"{name} has internalTrafficPolicy Local, and counts as available while a pod on any one node answers."
+    return _specific(line, "one answering node is enough for {names}", Ref.to(service))
 
 
 def _preferences(applied: Sequence[Manifests]) -> list[str]:
@@ -190,7 +204,7 @@ def _preferences(applied: Sequence[Manifests]) -> list[str]:
             f"The scheduling preferences of {name} are ignored. To apply them, add --set scheduler=highest-score."
         )
         for manifests in applied
-        for name, _, spec in _pods_of(manifests)
+        for _, name, spec in _pods_of(manifests)
         if spec.preferred_node_affinity
         or spec.preferred_pod_affinity
         or spec.preferred_pod_anti_affinity
@@ -198,13 +212,13 @@ def _preferences(applied: Sequence[Manifests]) -> list[str]:
     ]
 
 
-def _pods_of(manifests: Manifests) -> list[tuple[str, str, PodSpec]]:
-    """The pod specs of the manifests: (owner with its file and line, namespace, spec)."""
+def _pods_of(manifests: Manifests) -> list[tuple[Ref, str, PodSpec]]:
+    """The pod specs of the manifests: (owner, owner with its file and line, spec)."""
     sets: list[Any] = [*manifests.deployments, *manifests.replica_sets, *manifests.stateful_sets]
     owners = [(each, each.template.spec) for each in (*sets, *manifests.daemon_sets, *manifests.jobs)]
     owners += [(each, each.job.template.spec) for each in manifests.cron_jobs]
     owners += [(each, each.spec) for each in manifests.pods]
-    return [(_placed(each), each.metadata.namespace, spec) for each, spec in owners]
+    return [(Ref.to(each), _placed(each), spec) for each, spec in owners]
 
 
 def _placed(found: Any) -> str:
@@ -224,13 +238,16 @@ def _initialization(spec: PodSpec) -> str:
 
 def _probes(scope: ClusterScope, applied: Sequence[Manifests]) -> Iterator[str]:
     """The assumptions about the ports and the patience of probes."""
-    for name, namespace, spec in (each for manifests in applied for each in _pods_of(manifests)):
-        for probe in refusable_probes(scope, namespace, spec) if spec.restart_policy != "Always" else ():
-            yield f"The {probe} of {name} is assumed to succeed, although its port may be closed."
+    for owner, name, spec in (each for manifests in applied for each in _pods_of(manifests)):
+        for probe in refusable_probes(scope, owner.namespace, spec) if spec.restart_policy != "Always" else ():
+            line = f"The {probe} of {name} is assumed to succeed, although its port may be closed."
+            yield _specific(line, _OPEN_PORTS, owner)
         if (kill := early_kill(spec, scope.startup_seconds)) and not crash_loop(scope, spec):
-            yield f"{name} is assumed to answer its {kill.probe} within {kill.allowed_seconds} seconds of its start."
+            line = f"{name} is assumed to answer its {kill.probe} within {kill.allowed_seconds} seconds of its start."
+            yield _specific(line, "probes allow {names} enough time to start", owner)
         for port in undeclared_ports(spec):
-            yield f"{name} is assumed to listen on port {port}, which its probes use but no container declares."
+            line = f"{name} is assumed to listen on port {port}, which its probes use but no container declares."
+            yield _specific(line, _OPEN_PORTS, owner)
 
 
 def undeclared_ports(spec: PodSpec) -> list[int]:
@@ -254,8 +271,12 @@ def undeclared_ports(spec: PodSpec) -> list[int]:
 def _policies_of_jobs(manifests: Manifests) -> list[str]:
     """The assumption about what a Job's podFailurePolicy tests."""
     return [
-        f"In Job/{job.metadata.name} ({job.source}), a failed container may have any exit code that podFailurePolicy "
-        "mentions, and a deleted pod may have the condition DisruptionTarget."
+        _specific(
+            f"In Job/{job.metadata.name} ({job.source}), a failed container may have any exit code that "
+            "podFailurePolicy mentions, and a deleted pod may have the condition DisruptionTarget.",
+            "any rule in the podFailurePolicy of {names} may match",
+            Ref.to(job),
+        )
         for job in (*manifests.jobs, *(cron_job.job for cron_job in manifests.cron_jobs))
         if job.pod_failure_policy
     ]
@@ -265,7 +286,11 @@ def _changed_later(applied: Sequence[Manifests]) -> list[str]:
     """Objects that a later manifest changes, because the model has only one version of each."""
     changed = (Ref.to(each.changed) for each in later_versions(applied))
     return [
-        f"{ref.kind}/{ref.name} changes in a later manifest. The later version is used from the beginning."
+        _specific(
+            f"{ref.kind}/{ref.name} changes in a later manifest. The later version is used from the beginning.",
+            "the later version of {names} from the start",
+            ref,
+        )
         for ref in changed
     ]
 
@@ -277,20 +302,26 @@ def _admission_assumptions(scope: ClusterScope, applied: Sequence[Manifests]) ->
     general = [order] if scope.webhooks_come_last and scope.webhooks else []
     lines: list[str] = []
     for quota in (quota for manifests in applied for quota in manifests.resource_quotas):
-        who = _placed(quota)
+        who, ref = _placed(quota), Ref.to(quota)
         if quota.scoped:
-            lines.append(f"{who} is ignored, because its scopes select only some pods.")
+            lines.append(_specific(f"{who} is ignored, because its scopes select only some pods.", _WITHIN_LIMITS, ref))
             continue
-        lines += [f"The use of {resource} is assumed to stay within {who}." for resource in quota.other_resources]
+        lines += [
+            _specific(f"The use of {resource} is assumed to stay within {who}.", _WITHIN_LIMITS, ref)
+            for resource in quota.other_resources
+        ]
     for manifests in applied:
         for configuration in manifests.webhook_configurations:
             lines += [_webhook_assumption(scope, configuration, each) for each in configuration.webhooks]
         for limit_range in manifests.limit_ranges:
-            lines += [f"In {_placed(limit_range)}, {other} is ignored." for other in limit_range.other_limits]
+            lines += [
+                _specific(f"In {_placed(limit_range)}, {other} is ignored.", _WITHIN_LIMITS, Ref.to(limit_range))
+                for other in limit_range.other_limits
+            ]
         # Nobody can act on these, so they must not take the place of others on the first screen.
         general += [f"{_placed(each)} exists from the beginning" for each in manifests.limit_ranges]
         general += [f"{_placed(each)} exists from the beginning" for each in manifests.namespaces]
-    return [*general, *map(_as_specific, lines)]
+    return [*general, *lines]
 
 
 def _webhook_assumption(scope: ClusterScope, configuration: WebhookConfiguration, webhook: Webhook) -> str:
@@ -301,7 +332,11 @@ def _webhook_assumption(scope: ClusterScope, configuration: WebhookConfiguration
     if webhook.failure_policy == "Ignore":
         return DetailLine(f"{who} lets every request pass, even while it is down.")
     line = f"{who} is assumed to be always available, and to accept every request."
-    return line if requests else DetailLine(line)
+    return (
+        _specific(line, "the webhooks of {names} always accept", Ref.to(configuration))
+        if requests
+        else DetailLine(line)
+    )
 
 
 def _matched_requests(webhook: Webhook) -> list[str]:
@@ -320,32 +355,40 @@ def _autoscaler_assumptions(scope: ClusterScope, applied: Sequence[Manifests]) -
     if scope.autoscalers:
         lines.append("the ready pods of a workload share its CPU load equally, and metrics have no delay")
     for a, autoscaler in scope.autoscalers.items():
-        lines += map(SpecificAssumption, _assumptions_of(scope, a, autoscaler))
+        lines += _assumptions_of(scope, a, autoscaler)
     manifests = {AutoscalerId(name_of(each)): each for m in applied for each in m.autoscalers}
     for a, manifest in manifests.items():
         if a not in scope.autoscalers:
             target = "/".join(target_of(manifest))
             who = f"HorizontalPodAutoscaler/{a} ({manifest.source})"
-            lines.append(SpecificAssumption(f"{who} scales nothing, because {target} does not exist."))
+            line = f"{who} scales nothing, because {target} does not exist."
+            lines.append(_specific(line, "no scaling by {names} (target not found)", Ref.to(manifest)))
     return lines
 
 
-def _assumptions_of(scope: ClusterScope, a: AutoscalerId, autoscaler: AutoscalerScope) -> list[str]:
+def _assumptions_of(scope: ClusterScope, a: AutoscalerId, autoscaler: AutoscalerScope) -> Iterator[str]:
     manifest, target = autoscaler.manifest, "/".join(autoscaler.target)
     who = f"HorizontalPodAutoscaler/{a} ({manifest.source})"
     if autoscaler.ambiguous:
-        return [f"{who} scales nothing, because another autoscaler also scales {target}."]
-    lines = [f"The metric {name} of {who} is ignored." for name in manifest.other_metrics]
+        line = f"{who} scales nothing, because another autoscaler also scales {target}."
+        yield _specific(line, "no scaling of {names} (autoscalers conflict)", target)
+        return
+    for name in manifest.other_metrics:
+        yield _specific(f"The metric {name} of {who} is ignored.", "no metric but CPU scales {names}", target)
     asks = any(metric.average_utilization is not None for metric in manifest.metrics)
     if asks and calculate_pod_requests(_spec(scope, autoscaler)) is None:
-        lines.append(f"{who} cannot scale by CPU utilization, because a container of {target} requests no CPU.")
+        kind = SpecificAssumption if manifest.other_metrics else DetailLine  # the warning idle-autoscaler says it
+        line = f"{who} cannot scale by CPU utilization, because a container of {target} requests no CPU."
+        yield kind(line, ShortForm("no scaling of {names} by CPU (no CPU request)", (target,)))
     levels = ", ".join(f"{level}m" for level in autoscaler.demands)
     later = f", and may become {levels}" if levels else " all the time"
     if manifest.metrics and (autoscaler.demand or levels):
-        lines.append(f"For {who}, the CPU demand of {target} is {autoscaler.demand}m{later}.")
+        demands = series((f"{each}m" for each in sorted({autoscaler.demand, *autoscaler.demands})), "or")
+        line = f"For {who}, the CPU demand of {target} is {autoscaler.demand}m{later}."
+        yield _specific(line, f"a CPU load of {demands} on {{names}}", target)
     if autoscaler.long_periods:
-        lines.append(f"For {who}, the period of a scaling policy is counted from the last change.")
-    return lines
+        line = f"For {who}, the period of a scaling policy is counted from the last change."
+        yield _specific(line, "scaling periods of {names} restart with each change", target)
 
 
 def _spec(scope: ClusterScope, autoscaler: AutoscalerScope) -> PodSpec:
@@ -366,21 +409,28 @@ def _storage_assumptions(scope: ClusterScope, applied: Sequence[Manifests]) -> I
     elif made == {NETWORK_DISK}:
         yield "the default StorageClass provisions network disks, which one node at a time can attach"
     elif made:
-        yield SpecificAssumption(
+        yield _specific(
             "The default StorageClass is unknown, so both local disks (as on kind) and network disks are checked. "
-            "To describe your cluster, add --cluster FILE or --nodes FILE."
+            "To describe your cluster, add --cluster FILE or --nodes FILE.",
+            "local or network disks (--nodes FILE)",
         )
     given = claims_given(applied, scope.claims)
     yield from (
-        SpecificAssumption(
-            f"PersistentVolumeClaim/{claim} is not in the manifests, and is assumed to exist with ReadWriteOnce."
+        _specific(
+            f"PersistentVolumeClaim/{claim} is not in the manifests, and is assumed to exist with ReadWriteOnce.",
+            "ReadWriteOnce for {names} (no manifest)",
+            f"PersistentVolumeClaim/{claim}",
         )
         for claim in scope.claims
         if claim not in given
     )
     classes = {each.metadata.name for manifests in applied for each in manifests.storage_classes}
     yield from (
-        SpecificAssumption(f"StorageClass/{name} is not in the manifests, and is assumed to be like the default one.")
+        _specific(
+            f"StorageClass/{name} is not in the manifests, and is assumed to be like the default one.",
+            "the default kind of disk for {names}",
+            f"StorageClass/{name}",
+        )
         for name in dict.fromkeys(claim.storage_class for claim in given.values())
         if name and name not in classes
     )
@@ -405,6 +455,7 @@ def _traffic_assumptions(traffic: TrafficScope) -> Iterator[str]:
 def restarted_kubelets(scope: ClusterScope) -> Iterator[str]:
     """The assumption of a check in which kubelets may be killed."""
     if scope.probes.get("readiness") and not scope.has("ReadinessOutlastsKubelet"):
-        yield SpecificAssumption(
-            "Pods are assumed to stay ready when their kubelet restarts. Before Kubernetes 1.35, they briefly are not."
+        yield _specific(
+            "Pods are assumed to stay ready when their kubelet restarts. Before Kubernetes 1.35, they briefly are not.",
+            "pods stay ready when their kubelet restarts",
         )
