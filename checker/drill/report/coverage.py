@@ -111,7 +111,7 @@ def coverage_lines(coverage: Coverage) -> Iterator[str]:
     yield from filter(None, (missing_part(coverage), coverage_text(coverage)))
     yield from assumed_sources(coverage, verbose=True)
     yield from (f"Refused: {sentence(each)}" for each in coverage.refused)
-    yield from filter(None, (" ".join(choices(each)) for each in coverage.folders))
+    yield from filter(None, (" ".join(one.text for one in choices(each)) for each in coverage.folders))
 
 
 def omission_notes(coverage: Coverage, *, verbose: bool) -> Iterator[str]:

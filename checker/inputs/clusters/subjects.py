@@ -382,6 +382,7 @@ class CheckedCluster:
             named=tuple(dict.fromkeys(map(dashed, self.request.properties))),
             is_cluster=True,
             file_warnings=(*self.whole.file_warnings, *_refusal_warnings(system)),
+            notices=self.whole.notices,
             warnings=self.whole.not_modelled,
             applied=self.inputs.applied,
             topology=self.inputs.topology,

@@ -24,7 +24,7 @@ from clusterproof.checker.inputs.clusters.facts.dependencies.modelled import wit
 from clusterproof.checker.inputs.clusters.facts.proofs import CheckedFacts
 from clusterproof.checker.inputs.clusters.facts.scalers import with_first_pods, with_minimum_of_keda
 from clusterproof.checker.inputs.clusters.facts.targets import CheckedTargets, targets_of_check
-from clusterproof.checker.inputs.clusters.inputs import Inputs, file_warnings, not_modelled, reads_dumped_state
+from clusterproof.checker.inputs.clusters.inputs import Inputs, file_warnings, not_modelled, notices, reads_dumped_state
 from clusterproof.checker.inputs.clusters.node_choices import NodeChoices
 from clusterproof.checker.inputs.clusters.node_pools import PoolSettings
 from clusterproof.checker.inputs.clusters.noticed_nodes import notices_nodes
@@ -54,6 +54,7 @@ from clusterproof.checker.inputs.targets.request import (
     Request,
 )
 from clusterproof.checker.inputs.targets.subject import Preparation
+from clusterproof.checker.results.notice import Notice
 from clusterproof.components import Action, Budget
 from clusterproof.data_classes import frozen
 from clusterproof.models.kubernetes.api.refs import Ref
@@ -175,8 +176,13 @@ class WholeCluster:
 
     @cached_property
     def file_warnings(self) -> tuple[str, ...]:
-        """The notes on its files, which are the same for every group."""
+        """The warnings about its files, which are the same for every group."""
         return file_warnings(self.inputs)
+
+    @cached_property
+    def notices(self) -> tuple[Notice, ...]:
+        """How its files were read."""
+        return notices(self.inputs)
 
     @cached_property
     def not_modelled(self) -> tuple[str, ...]:

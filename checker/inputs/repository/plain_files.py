@@ -8,6 +8,7 @@ from pathlib import Path
 
 from attrs import Factory
 
+from clusterproof.assumption_kinds import DetailLine
 from clusterproof.checker.inputs.repository.units import Rendered
 from clusterproof.checker.inputs.repository.workspace import Workspace
 from clusterproof.data_classes import define
@@ -62,8 +63,8 @@ class PlainFiles:
     def warnings(self, used: Collection[str], *, is_empty: bool = True) -> list[str]:
         """A line for each reason to skip files, except used ones. is_empty: whether no unit was found."""
         others = [each for each in self._at_top * is_empty + self._skipped if each not in used]
-        reasons = ((self._templates, _RENDER_IT), (others, "not a manifest"))
-        return [f"skipped {listed(files)}: {why}." for files, why in reasons if files]
+        reasons = ((self._templates, _RENDER_IT, str), (others, "not a manifest", DetailLine))
+        return [kind(f"skipped {listed(files)}: {why}.") for files, why, kind in reasons if files]
 
     def _objects(self, file: Path, into: Rendered) -> list[Resource]:
         name = self.workspace.shown(file)

@@ -11,6 +11,7 @@ from typing import TYPE_CHECKING
 
 from clusterproof.assumption_kinds import ShortForm, SourceAssumption
 from clusterproof.checker.inputs.targets.errors import UsageError, shown
+from clusterproof.checker.results.notice import Notice
 from clusterproof.groups import grouped
 from clusterproof.wording import counted, limited, listed, some_of
 
@@ -125,52 +126,76 @@ def _init(folder: Path) -> str:
     return "clusterproof init" + (f" {shlex.quote(str(folder))}" if folder.parts else "")
 
 
-def choices(deployed: Deployed) -> Iterator[str]:
+def choices(deployed: Deployed) -> Iterator[Notice]:
     """Name the units, environment, variant and values that were read, and the options for the others."""
-    from clusterproof.checker.inputs.repository.units import CHART, Skipped
+    from clusterproof.checker.inputs.repository.units import CHART
 
     charts = [each for each in deployed.units if each.unit.kind == CHART and each.resources]
-    values = [file for each in charts for file in each.values]
-    others = [each for each in deployed.environments if each != deployed.environment]
-    read: list[str] = []  # one text, because a full screen shows only the first
     if deployed.guessed_in is not None:
-        how = f"To review them, run `drill --list-units`. To declare them, run `{_init(deployed.guessed_in)}`."
-        read.append(f"The sources that you deploy are a guess: {_guess(deployed)}. {how}")
+        init = _init(deployed.guessed_in)
+        how = f"To review them, run `drill --list-units`. To declare them, run `{init}`."
+        text = f"The sources that you deploy are a guess: {_guess(deployed)}. {how}"
+        yield Notice(text, ShortForm(f"the deployed sources are guessed ({init})"))
     running = (e for e in deployed.units if any(one.keys("spec", "selector") for one in e.resources))  # no app of apps
     if len(apart := {e.destination: e.unit.name for e in running if e.unit.applied_by == "argocd"}.values()) > 1:
-        read.append(f"Applications with different destinations ({listed(apart)}) are treated as one cluster.")
-    if moved := [_name(each.unit) for each in deployed.units if each.assumed_namespace]:
-        read.append(
-            f"In {listed(moved, 2)}, objects without a namespace are assumed to be in the same one as the others."
-        )
-    if deployed.environment and (others or deployed.declaration):  # a lone name may be that of any folder
-        origin = "Others in the check file:" if deployed.declaration else "Others, guessed from file names:"
-        rest = f" {origin} {listed(others, MAX_ENVIRONMENTS)} (--environment NAME)." if others else ""
-        read.append(f"Environment: {deployed.environment}.{rest}")
-    elif others and not values:
-        read.append(f"No environment was chosen; --environment takes {listed(others)}.")
-    yield from [" ".join(read)] if read else []
+        text = f"Applications with different destinations ({listed(apart)}) are treated as one cluster."
+        yield Notice(text, ShortForm("one cluster for the destinations of {names}", tuple(apart)))
+    if moved := tuple(_name(each.unit) for each in deployed.units if each.assumed_namespace):
+        text = f"In {listed(moved, 2)}, objects without a namespace are assumed to be in the same one as the others."
+        yield Notice(text, ShortForm("a guessed namespace for {names}", moved))
+    yield from _about_environments(deployed, charts)
     for url, path in deployed.assumed_urls.items():
-        yield (
+        text = (
             f"Assumed that {url} is this repository, because {path} exists here. "
             "If it is not, add the objects with that URL to `exclude`."
         )
-    defaults = ["their default values"] if any(each.has_default_values for each in charts) else []
+        yield Notice(text, ShortForm("this repository is {names}", (url,)))
+    yield from _about_values(deployed, charts)
+    yield from _about_skipped(deployed)
+
+
+def _about_environments(deployed: Deployed, charts: Sequence[Rendered]) -> Iterator[Notice]:
+    others = tuple(each for each in deployed.environments if each != deployed.environment)
+    short = ShortForm("other environments: {names} (--environment)", others) if others else None
+    if deployed.environment and (others or deployed.declaration):  # a lone name may be that of any folder
+        origin = "Others in the check file:" if deployed.declaration else "Others, guessed from file names:"
+        rest = f" {origin} {listed(others, MAX_ENVIRONMENTS)} (--environment NAME)." if others else ""
+        yield Notice(f"Environment: {deployed.environment}.{rest}", short, is_unchecked=True)
+    elif others and not any(each.values for each in charts):
+        yield Notice(f"No environment was chosen; --environment takes {listed(others)}.", short, is_unchecked=True)
+
+
+def _about_values(deployed: Deployed, charts: Sequence[Rendered]) -> Iterator[Notice]:
+    values = tuple(file for each in charts for file in each.values)
+    bare = tuple(_name(each.unit) for each in charts if each.has_default_values)
     if charts and deployed.declaration is None:
-        yield f"Charts were rendered with {listed([*defaults, *values])}. To use other values, add --values FILE."
-    elif bare := [_name(each.unit) for each in charts if each.has_default_values]:
-        yield f"Default values were used for {listed(bare)}. To use others, set `values` in the check file."
+        used = ("their default values", *values) if bare else values
+        text = f"Charts were rendered with {listed(used)}. To use other values, add --values FILE."
+        words = "default values for {names} (--values FILE)" if bare else "the values in {names}"
+        yield Notice(text, ShortForm(words, bare or values) if used else None)
+    elif bare:
+        text = f"Default values were used for {listed(bare)}. To use others, set `values` in the check file."
+        yield Notice(text, ShortForm("default values for {names}", bare))
+
+
+def _about_skipped(deployed: Deployed) -> Iterator[Notice]:
+    from clusterproof.checker.inputs.repository.units import Skipped
+
+    def notice(text: str, names: Sequence[str], words: str = "probably not deployed: {names} (-f FOLDER)") -> Notice:
+        return Notice(text, ShortForm(words, tuple(names)), is_unchecked=True)
+
     skipped = {why: [unit.name for unit, each in deployed.skipped.items() if each is why] for why in Skipped}
     if variants := skipped[Skipped.VARIANT]:
-        yield f"Not read, as they seem to be alternatives: {listed(variants, 2)} (--environment PATH)."
+        text = f"Not read, as they seem to be alternatives: {listed(variants, 2)} (--environment PATH)."
+        yield notice(text, variants, "alternatives: {names} (--environment PATH)")
     if mounted := skipped[Skipped.MOUNTED]:
-        yield f"Not read, because a Compose file mounts them: {listed(mounted, 2)} (-f FOLDER)."
+        yield notice(f"Not read, because a Compose file mounts them: {listed(mounted, 2)} (-f FOLDER).", mounted)
     if published := skipped[Skipped.PUBLISHED]:
-        yield f"Not read, because {Skipped.PUBLISHED.value}: {listed(published, 2)} (-f FOLDER)."
+        yield notice(f"Not read, because {Skipped.PUBLISHED.value}: {listed(published, 2)} (-f FOLDER).", published)
     if excluded := skipped[Skipped.EXCLUDED]:
-        yield f"Excluded: {listed(excluded)}."
+        yield notice(f"Excluded: {listed(excluded)}.", excluded, "{names} (excluded)")
     if unused := skipped[Skipped.UNUSED]:
-        yield f"Not read, because nothing that was read deploys them: {listed(unused, 2)} (-f FOLDER)."
+        yield notice(f"Not read, because nothing that was read deploys them: {listed(unused, 2)} (-f FOLDER).", unused)
 
 
 def needed_values(folders: Iterable[Deployed]) -> Iterator[str]:

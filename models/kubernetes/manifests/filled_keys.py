@@ -8,8 +8,10 @@ from typing import TypeVar
 
 from attrs import evolve
 
+from clusterproof.assumption_kinds import ShortForm, SpecificAssumption
 from clusterproof.models.kubernetes.api import ConfigMap, Manifests
 from clusterproof.models.kubernetes.api.other import Secret
+from clusterproof.models.kubernetes.api.refs import Ref
 from clusterproof.models.kubernetes.api.status import Identity
 from clusterproof.models.kubernetes.api.written import WrittenObject, at, items_of
 from clusterproof.models.kubernetes.manifests.errors import one_line, shortened
@@ -40,7 +42,7 @@ _WORD = re.compile(r"[a-z0-9][-a-z0-9.]*")
 
 
 def with_filled_keys(manifests: Manifests) -> Manifests:
-    """Add the keys that pods need to the objects that a controller fills. Each such guess gets a warning."""
+    """Add the keys that pods need to the objects that a controller fills. Each such guess gets a line."""
     needed: dict[Identity, set[str]] = {}
     for namespace, spec in pod_specs(manifests):
         for each in spec.required_keys:
@@ -58,7 +60,9 @@ def with_filled_keys(manifests: Manifests) -> Manifests:
             return frozenset()
         guess = f"{writer or 'it is empty, so a controller'} is assumed to fill it in"
         lacks = f"{kind}/{each.metadata.name} lacks {shortened(', '.join(sorted(missing)))}"
-        warnings.append(one_line(f"{each.source}: {lacks}; {guess}."))
+        line = one_line(f"{each.source}: {lacks}; {guess}.")
+        short = ShortForm("a controller adds the missing keys of {names}", (str(Ref.to(each)),))
+        warnings.append(SpecificAssumption(line, short) if writer else line)
         return frozenset(missing)
 
     secrets = tuple(evolve(each, keys=each.keys | filled(each, "Secret", each.keys)) for each in manifests.secrets)

@@ -11,6 +11,7 @@ from pathlib import Path
 
 from attrs import Factory
 
+from clusterproof.assumption_kinds import ShortForm, SpecificAssumption
 from clusterproof.checker.inputs.repository.isolation import sandbox
 from clusterproof.checker.inputs.repository.isolation.processes import Limits, ProgramError, run_program
 from clusterproof.checker.inputs.repository.isolation.sandbox import Hidden
@@ -62,7 +63,9 @@ class Renderers:
             if seen := " and ".join(name for part, name in names.items() if part not in hidden):
                 is_wrapper = hidden != sandbox.available()
                 why = "it does not start in one, like most wrappers" if is_wrapper else "this system does not allow it"
-                yield f"{Path(program).name} ran without a sandbox for {seen}, because {why}."
+                name = Path(program).name
+                short = ShortForm("trusted sources ({names} ran without a full sandbox)", (name,))
+                yield SpecificAssumption(f"{name} ran without a sandbox for {seen}, because {why}.", short)
 
 
 def _strictest(program: str, hidden: Hidden) -> Hidden:
