@@ -167,7 +167,7 @@ class Screen:
         left_out = ("unread-kind", *(GENERAL_LIMITS if self._has_outages else ()))
         if unchecked := [RULES[each].title for each in rules if each not in left_out]:
             yield f"Not checked: {', '.join(unchecked)}."
-        yield from (" ".join(choices(each)) for each in result.coverage.folders)
+        yield from (" ".join(one.text for one in choices(each)) for each in result.coverage.folders)
         yield from limited(_accepted(result), MAX_OF_A_CODE, "more accepted (-v)")
         # With --strict they are errors, and of many the first line says enough.
         if not result.is_strict and len(result.coverage.omitted) <= MAX_OF_A_CODE:

@@ -191,7 +191,8 @@ def _about_skipped(deployed: Deployed) -> Iterator[Notice]:
     if mounted := skipped[Skipped.MOUNTED]:
         yield notice(f"Not read, because a Compose file mounts them: {listed(mounted, 2)} (-f FOLDER).", mounted)
     if published := skipped[Skipped.PUBLISHED]:
-        yield notice(f"Not read, because {Skipped.PUBLISHED.value}: {listed(published, 2)} (-f FOLDER).", published)
+        text = f"Not read, because {Skipped.PUBLISHED.value}: {listed(published, 2)} (-f FOLDER)."
+        yield notice(text, published, "local copies of published charts: {names} (-f FOLDER)")
     if excluded := skipped[Skipped.EXCLUDED]:
         yield notice(f"Excluded: {listed(excluded)}.", excluded, "{names} (excluded)")
     if unused := skipped[Skipped.UNUSED]:
