@@ -6,7 +6,7 @@ The parts of the model are in other files: the state in `state/`, the actions in
 
 from __future__ import annotations
 
-from collections.abc import Callable, Iterable, Mapping, Sequence
+from collections.abc import Callable, Collection, Iterable, Mapping, Sequence
 from functools import partial
 from typing import Any
 
@@ -121,6 +121,7 @@ def cluster_system(
     budgets: Mapping[Action[...], Budget] | None = None,
     limits: Callable[[], Iterable[ObjectLimit]] = tuple,
     targets: Targets = no_targets,
+    explained: Collection[str] = (),
     searches: Searches | None = None,
     known: KnownModels | None = None,
     max_states: int | None = None,
@@ -134,6 +135,7 @@ def cluster_system(
     custom, components, budgets: the parts that custom controllers add to the cluster.
     limits: finds further limits of proofs.
     targets: what the fixes for counterexamples need to know.
+    explained: as for `assumptions`.
     known: the models of earlier systems, whose work this one may share.
     max_states: the bound of `keep_going`. Placements are shared only under one bound, so that it always stops them.
     """
@@ -144,7 +146,7 @@ def cluster_system(
     constants, searches = model.constants, searches or Searches()
     initial, found = model.initial(searches, keep_going, remember, first_only=first_only, max_states=max_states)
     kills_processes = scope.fault_budgets()["kill-process"].budget != 0
-    assumed = assumptions(constants, applied, scope.start, scope.deployed, found)
+    assumed = assumptions(constants, applied, scope.start, scope.deployed, found, explained=explained)
     placed = found if scope.start == "deployed" else None
     may_end = scope.asks_for_recovery and placed is not None and placed.complete and not placed.endless
     system = System(

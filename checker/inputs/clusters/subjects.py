@@ -295,6 +295,7 @@ class CheckedCluster:
             components=own_components_of(self.scope, self.inputs.topology),
             budgets={action: budget for action, budget in self.scope.own.items() if action not in planted},
             targets=self.whole.targets,
+            explained=self.whole.explained_objects,
             limits=partial(self.whole.facts.limits, self.scope, names_in(self.inputs.applied)),
         )
         assumptions = (*system.assumptions, *self.inputs.assumed)

@@ -21,6 +21,7 @@ from clusterproof.checker.inputs.clusters.dumped_pods import DumpedPods, with_ot
 from clusterproof.checker.inputs.clusters.facts.dependencies.checks import SETTING, with_dependencies
 from clusterproof.checker.inputs.clusters.facts.dependencies.cycles import follows_cycles
 from clusterproof.checker.inputs.clusters.facts.dependencies.modelled import with_needs
+from clusterproof.checker.inputs.clusters.facts.missing_objects import explained_objects
 from clusterproof.checker.inputs.clusters.facts.proofs import CheckedFacts
 from clusterproof.checker.inputs.clusters.facts.scalers import with_first_pods, with_minimum_of_keda
 from clusterproof.checker.inputs.clusters.facts.targets import CheckedTargets, targets_of_check
@@ -178,6 +179,11 @@ class WholeCluster:
     def file_warnings(self) -> tuple[str, ...]:
         """The warnings about its files, which are the same for every group."""
         return file_warnings(self.inputs)
+
+    @cached_property
+    def explained_objects(self) -> frozenset[str]:
+        """The objects without a manifest that the first screen need not list as assumed."""
+        return explained_objects(self.inputs.applied)
 
     @cached_property
     def notices(self) -> tuple[Notice, ...]:

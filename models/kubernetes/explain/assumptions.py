@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from collections.abc import Iterator, Sequence
+from collections.abc import Collection, Iterator, Sequence
 from typing import Any
 
 from clusterproof.assumption_kinds import DetailLine, ShortForm, SpecificAssumption, UnmodelledObject
@@ -56,7 +56,6 @@ HIGHEST_SCORE = (
 )
 """Replaces the first of ALWAYS if the scheduler uses scores. {size} stands for the size of the nodes."""
 
-_EXISTENCE = "the existence of {names}"
 _OPEN_PORTS = "open probe ports on {names}"
 _WITHIN_LIMITS = "usage stays within {names}"
 
@@ -67,11 +66,14 @@ def assumptions(
     start: str,
     deployed: int = 1,
     found: StableStates | None = None,
+    *,
+    explained: Collection[str] = (),
 ) -> tuple[str, ...]:
     """The assumptions of a check: first the general ones, then those about these manifests.
 
     deployed: how many of the manifests are applied before the check begins.
     found: the result of the search for placements.
+    explained: the objects without a manifest whose origin is known, or that a warning names.
     """
     any_node, *first, last = ALWAYS
     scores_decide = scope.scheduler == "highest-score"
@@ -99,7 +101,7 @@ def assumptions(
     lines += [] if scores_decide else _preferences(applied)
     lines += dict.fromkeys(_probes(scope, applied))  # a workload that is applied again is named once
     lines += _changed_later(applied)
-    lines += _assumed_to_exist(scope, applied)
+    lines += _assumed_to_exist(scope, applied, explained)
     return tuple(lines)
 
 
@@ -117,7 +119,7 @@ def _specific(text: str, words: str, *names: Ref | str) -> SpecificAssumption:
     return SpecificAssumption(text, ShortForm(words, tuple(map(str, names))))
 
 
-def _assumed_to_exist(scope: ClusterScope, applied: Sequence[Manifests]) -> list[str]:
+def _assumed_to_exist(scope: ClusterScope, applied: Sequence[Manifests], explained: Collection[str]) -> Iterator[str]:
     """Objects that pods need to start, but that are in no manifest."""
     given = {f"Secret/{s}" for s in scope.secrets}
     given |= {
@@ -135,11 +137,13 @@ def _assumed_to_exist(scope: ClusterScope, applied: Sequence[Manifests]) -> list
         selector = scope.services[s].selector
         if selector and not pods and (scope.others_make_pods or selects_a_leader(selector)):
             wanted.append(f"pods of Service/{s}")
-    missing = [each for each in dict.fromkeys(wanted) if each not in given]
-    line = f"These objects are in no manifest, and are assumed to exist: {', '.join(missing)}."
-    if needed := [each for each in missing if each in for_starts]:
-        return [_specific(line, _EXISTENCE, *needed)]
-    return [DetailLine(line)] if missing else []
+    absent = [each for each in dict.fromkeys(wanted) if each not in given]
+    if known := [each for each in absent if each in explained]:
+        yield DetailLine(f"These objects are assumed to exist when pods need them: {', '.join(known)}.")
+    if missing := [each for each in absent if each not in explained]:
+        line = f"These objects are in no manifest, and are assumed to exist: {', '.join(missing)}."
+        needed = [each for each in missing if each in for_starts]
+        yield _specific(line, "the existence of {names}", *needed) if needed else DetailLine(line)
 
 
 def _control_planes(scope: ClusterScope) -> tuple[str, ...]:

@@ -7,13 +7,14 @@ release is probably meant to be part of it, unless something there may create it
 from collections.abc import Iterator, Sequence
 from functools import cached_property
 
-from clusterproof.checker.inputs.clusters.facts.named_objects import needed_by, pods_in
-from clusterproof.checker.inputs.clusters.facts.permissions import pods_may_create
+from clusterproof.checker.inputs.clusters.facts.named_objects import named_by, needed_by, pods_in
+from clusterproof.checker.inputs.clusters.facts.permissions import account_of, pods_may_create
 from clusterproof.checker.inputs.clusters.facts.reach import UnknownPart, unknown_parts
 from clusterproof.data_classes import frozen
 from clusterproof.groups import grouped
 from clusterproof.models.kubernetes.api import Manifests, Source
 from clusterproof.models.kubernetes.api.refs import Ref
+from clusterproof.models.kubernetes.api.status import Identity
 from clusterproof.models.kubernetes.api.written import WrittenObject
 from clusterproof.models.kubernetes.manifests.filled_keys import targets_of
 from clusterproof.models.kubernetes.manifests.pod_specs import pod_origins
@@ -53,6 +54,20 @@ def missing_objects(applied: Sequence[Manifests]) -> Iterator[MissingObject]:
                     yield MissingObject(user=user, missing=ref, source=source, namespace=namespace)
 
 
+def explained_objects(applied: Sequence[Manifests]) -> frozenset[str]:
+    """The objects that pods need and no manifest has, if the input shows their origin, or a warning names them."""
+    supply = _Supply(applied)
+    pods = [(each.owner, each.template.spec) for manifests in applied for each in pod_origins(manifests)]
+    absent = {ref for owner, spec in pods for ref in named_by(spec, owner.namespace) if ref not in supply.written}
+    active = (pod.workload for each in applied for pod in each.status.pods if pod.is_active)
+    running = {Ref(kind, name, namespace) for kind, namespace, name in active}
+    running -= {ref for ref, each in supply.written.items() if not each.is_stored}  # it may name a new account
+    # Admission refuses a pod without its account. Source: plugin/pkg/admission/serviceaccount
+    accounts = (account_of(spec, owner.namespace) for owner, spec in pods if owner in running)
+    warned = (each.missing for each in missing_objects(applied))
+    return frozenset(map(str, (*filter(supply.has_maker, absent), *accounts, *warned)))
+
+
 @frozen(slots=False, eq=False)
 class _Supply:
     """The objects that some manifests have, or may bring about."""
@@ -78,6 +93,18 @@ class _Supply:
             return True
         is_asked_for = any(_asks_for(each, ref) for each in self.written.values())
         return is_asked_for or pods_may_create(self.applied, f"{ref.kind.lower()}s")
+
+    def has_maker(self, ref: Ref) -> bool:
+        """Whether an object is encrypted, or one beside it makes it. A mere right to create it is not enough."""
+        if any(ref.name in each.encrypted for each in self.applied):
+            return ref.kind in ("ConfigMap", "Secret")
+        near, identity = self._targets.get(ref.namespace, ()), (ref.kind, ref.namespace, ref.name)
+        return any(identity in targets if targets else _asks_for(each, ref) for each, targets in near)
+
+    @cached_property
+    def _targets(self) -> dict[str, list[tuple[WrittenObject, set[Identity]]]]:
+        """The objects of each namespace, with those that they are known to write."""
+        return grouped((ref.namespace, (each, {*targets_of(each)})) for ref, each in self.written.items())
 
     @cached_property
     def _unread_parts(self) -> list[UnknownPart]:
