@@ -1,6 +1,6 @@
 """Finds the mistakes that one version of the manifests shows, and decides what each does to a check."""
 
-from collections.abc import Iterator
+from collections.abc import Iterable, Iterator
 
 import attrs
 
@@ -34,6 +34,7 @@ from clusterproof.models.kubernetes.setup.workloads import identity_of, template
 def mistakes_in(inputs: Inputs, request: Request) -> tuple[Mistake, ...]:
     """The mistakes in the manifests that are deployed before any event. Raises UsageError and ManifestError."""
     manifests = _without_outdated_pods(inputs.applied[0])
+    manifests = attrs.evolve(manifests, remarks=tuple(e for e in manifests.remarks if not inputs.disproves(e)))
     facts = ManifestFacts(
         manifests=manifests,
         coverage=unread_in(manifests, inputs.folders),
@@ -45,11 +46,27 @@ def mistakes_in(inputs: Inputs, request: Request) -> tuple[Mistake, ...]:
     found = [
         describer.mistake(rule, note, _consequence(note, facts))
         for rule in (wrong_selector, never_answers, *OF_ONE_VERSION)
-        for note in rule.notes(facts)
-        if note.severity is not Severity.QUESTION or "namespace" in note.data  # -n answers that question
+        for note in _reported(rule.notes(facts), facts)
         if _is_asked_about(note, selection)
     ]
     return in_order(found)
+
+
+def _reported(notes: Iterable[Note], facts: ManifestFacts) -> Iterator[Note]:
+    """Only a drill asks questions, except those that -n answers, and those about a route that may be dead."""
+    for note in notes:
+        if note.rule == missing_backend.name and note.case == "unread":
+            if not _is_named_after_unread_part(note, facts):
+                yield attrs.evolve(note, case="open")
+        elif note.severity is not Severity.QUESTION or "namespace" in note.data or note.rule == missing_backend.name:
+            yield note
+
+
+def _is_named_after_unread_part(note: Note, facts: ManifestFacts) -> bool:
+    """Charts and operators name a Service after their release or their object."""
+    route, service = note.objects
+    near = (each for each in facts.coverage.parts if each.has_pods and each.reaches(route.namespace))
+    return any(f"-{each.ref.name}-" in f"-{service.name}-" for each in near)
 
 
 def _without_outdated_pods(manifests: Manifests) -> Manifests:

@@ -40,10 +40,12 @@ def note_of_remark(remark: Remark) -> Note:
         "namespace": QUOTED,
         "made up": "{0:kind} sends requests to Service/{1}. Are both deployed in one namespace?",
         "unread": "{0:kind} sends requests to Service/{1}. Is that among what was not read?",
+        "open": QUOTED + " They fail, unless an unread source or an operator creates that Service.",
         "operator": "{0:kind} leads to a port that Service/{1} is not known to have. Does its operator add it?",
     },
     {
         "": "Correct the name, or add the Service.",
+        "open": "If nothing creates it, correct the name, or add the Service.",
         "port": "Use a port of the Service, and not a port of its pods.",
         "namespace": "If both are applied in {namespace}, add -n {namespace}.",
     },

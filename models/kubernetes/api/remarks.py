@@ -36,6 +36,8 @@ class Remark:
     text: str
     is_refused: bool = False
     """Whether the object is deployed, and `kubectl apply` certainly fails for it."""
+    may_be_refused: bool = False
+    """Whether it only says that some clusters refuse the object."""
     about: tuple[str, str, str] = ("", "", "")
     """The kind, namespace and name of the object."""
 

@@ -39,10 +39,12 @@ class Document:
         """Record that a field is not modelled, as one sentence with its place."""
         self._notes.append((line, one_line(f"{Source(self.file, line)}: {self.sentence(path, remark)}")))
 
-    def warn(self, line: int, path: str, remark: str, flaw: Flaw = Flaw.DOUBTFUL_VALUE) -> None:
+    def warn(
+        self, line: int, path: str, remark: str, flaw: Flaw = Flaw.DOUBTFUL_VALUE, *, may_be_refused: bool = False
+    ) -> None:
         """Record that a valid field is probably a mistake."""
-        text = self.sentence(path, remark)
-        self._remarks[Remark(flaw=flaw, part=path, source=Source(self.file, line), text=text)] = None
+        text, source = self.sentence(path, remark), Source(self.file, line)
+        self._remarks[Remark(flaw=flaw, part=path, source=source, text=text, may_be_refused=may_be_refused)] = None
 
     def sentence(self, path: str, remark: str) -> str:
         """A remark on a field, with the name of the object."""

@@ -109,9 +109,9 @@ class Fields:
             if place.startswith(f"{self.path}.") and value not in (None, POD_DEFAULTS.get(place.rpartition(".")[2]))
         )
 
-    def warn(self, name: str, remark: str) -> None:
+    def warn(self, name: str, remark: str, *, may_be_refused: bool = False) -> None:
         """Record that a valid field is probably a mistake."""
-        self.document.warn(self.line_of(name), self.place(name), remark)
+        self.document.warn(self.line_of(name), self.place(name), remark, may_be_refused=may_be_refused)
 
     def has(self, name: str) -> bool:
         """Whether a field exists and is not null. This does not count as reading it."""

@@ -125,4 +125,8 @@ def _check_kind(top: Fields, api_version: str, kind: str) -> None:
         top.fail("apiVersion", f"{wrong}; write {_usual_version(kind)}")
     if hint := did_you_mean(kind, (each for version, each in READERS if version == api_version)):
         top.fail("kind", f"{api_version} has no kind {kind}{hint}")
-    top.warn("kind", f"does not exist in {shortened(api_version)} of Kubernetes{did_you_mean(kind, kinds)}")
+    top.warn(
+        "kind",
+        f"does not exist in {shortened(api_version)} of Kubernetes{did_you_mean(kind, kinds)}",
+        may_be_refused=True,
+    )

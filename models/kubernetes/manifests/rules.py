@@ -50,7 +50,7 @@ def unless_disabled(fields: Fields, read: Callable[[], Value]) -> Value | None:
         return read()
     except ManifestError as error:
         remark = f"is ignored, and some versions of Kubernetes refuse it: it {error.message}"
-        fields.document.warn(error.line, error.field, remark)
+        fields.document.warn(error.line, error.field, remark, may_be_refused=True)
         return None
 
 

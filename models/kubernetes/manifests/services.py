@@ -101,7 +101,9 @@ def _read_port(fields: Fields, kind: str) -> ServicePort:
         fields.fail("nodePort", f"may not be given with type: {kind}; remove it or write type: NodePort")
     if node_port and node_port not in NODE_PORTS:
         usual = f"{NODE_PORTS[0]} to {NODE_PORTS[-1]}"
-        fields.warn("nodePort", f"is {node_port}, which a cluster with the default range {usual} refuses")
+        fields.warn(
+            "nodePort", f"is {node_port}, which a cluster with the default range {usual} refuses", may_be_refused=True
+        )
     target_port = 0 if fields.integer_or_text("targetPort") in (0, "") else read_port(fields, "targetPort")
     read = ServicePort(
         port=port,
