@@ -385,6 +385,7 @@ class CheckedCluster:
             file_warnings=(*self.whole.file_warnings, *_refusal_warnings(system)),
             notices=self.whole.notices,
             warnings=self.whole.not_modelled,
+            doubtful=self.whole.doubtful,
             applied=self.inputs.applied,
             topology=self.inputs.topology,
         )

@@ -62,6 +62,7 @@ from clusterproof.models.kubernetes.api.refs import Ref
 from clusterproof.models.kubernetes.api.status import PodStatus
 from clusterproof.models.kubernetes.check_scope import Scope
 from clusterproof.models.kubernetes.explain.catalogue.more_nodes import with_copies
+from clusterproof.models.kubernetes.manifests.harmless import HarmlessLine
 from clusterproof.models.kubernetes.manifests.limits import MAX_NODES
 from clusterproof.models.kubernetes.setup.initial.groups import (
     names_in,
@@ -194,6 +195,11 @@ class WholeCluster:
     def not_modelled(self) -> tuple[str, ...]:
         """The parts of its files that no group models."""
         return not_modelled(self.inputs)
+
+    @cached_property
+    def doubtful(self) -> tuple[str, ...]:
+        """Those of `not_modelled` that might change a verdict."""
+        return tuple(each for each in self.not_modelled if not isinstance(each, HarmlessLine))
 
     @cached_property
     def node_choices(self) -> NodeChoices:

@@ -11,6 +11,7 @@ from clusterproof.models.kubernetes.api import Source
 from clusterproof.models.kubernetes.api.remarks import Flaw, Remark
 from clusterproof.models.kubernetes.api.rest.schemas import ANYTHING, Schema
 from clusterproof.models.kubernetes.manifests.errors import one_line, shortened
+from clusterproof.models.kubernetes.manifests.harmless import HarmlessLine, is_harmless_field
 
 
 @define
@@ -35,9 +36,11 @@ class Document:
     _notes: list[tuple[int, str]] = field(init=False, factory=list)
     _remarks: dict[Remark, None] = field(init=False, factory=dict)
 
-    def note(self, line: int, path: str, remark: str) -> None:
+    def note(self, line: int, path: str, remark: str, value: object) -> None:
         """Record that a field is not modelled, as one sentence with its place."""
-        self._notes.append((line, one_line(f"{Source(self.file, line)}: {self.sentence(path, remark)}")))
+        text = one_line(f"{Source(self.file, line)}: {self.sentence(path, remark)}")
+        is_harmless = is_harmless_field(self.title.partition("/")[0], path, value)
+        self._notes.append((line, HarmlessLine(text) if is_harmless else text))
 
     def warn(
         self, line: int, path: str, remark: str, flaw: Flaw = Flaw.DOUBTFUL_VALUE, *, may_be_refused: bool = False

@@ -92,9 +92,10 @@ class Fields:
 
     def note(self, name: str, remark: str) -> None:
         """Record that a field is not modelled."""
-        self.document.note(self.line_of(name), self.place(name), remark)
         if name in self.node.entries:
             self.document.not_modelled[self.place(name)] = plain(self.node.entries[name].node, POD_DEFAULTS)
+        value = self.document.not_modelled.get(self.place(name))
+        self.document.note(self.line_of(name), self.place(name), remark, value)
 
     def record_template_difference(self, name: str, value: object) -> None:
         """Record a field that has no effect in the model but distinguishes templates."""
