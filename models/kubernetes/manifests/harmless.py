@@ -12,12 +12,13 @@ from clusterproof.models.kubernetes.decisions.admission.object_gates import MOUN
 _LEDGERS = (
     (r".*\.metadata\.", ledger.POD_METADATA),
     (r"(Pod|.*\.template)\.spec\.", ledger.POD_SPEC),
-    (r"(PersistentVolumeClaim|.*\.volumeClaimTemplates)\.spec\.", ledger.CLAIM_SPEC),
+    (r"(PersistentVolume(Claim)?|.*\.volumeClaimTemplates)\.spec\.", ledger.CLAIM_SPEC),
 )
 _AFTER_THE_START = {"evictionResponders", "host", "lifecycle", "restartPolicy", "terminationGracePeriodSeconds"}
 """The ledger is only about starts. These fields decide whom a probe asks, or how a container ends."""
 _OUTSIDE_PODS = re.compile(
-    r"ConfigMap\.binaryData|Service\.spec\.(ports\.appProtocol|external(IPs|Name)|ipFamil\w+|loadBalancer(IP|SourceRanges))"
+    r"ConfigMap\.binaryData|StatefulSet\.spec\.volumeClaimTemplates\.status|"
+    r"Service\.spec\.(ports\.appProtocol|external(IPs|Name)|ipFamil\w+|loadBalancer(IP|SourceRanges))"
 )
 _CUSTOM_GROUPS = (
     ".cert-manager.io",
