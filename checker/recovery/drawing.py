@@ -55,6 +55,7 @@ from clusterproof.checker.running.random_trials import NO_TIME
 from clusterproof.checker.running.simulation import Simulation
 from clusterproof.data_classes import define
 from clusterproof.deadlines import Overdue
+from clusterproof.excuses import Excuse
 from clusterproof.groups import grouped
 from clusterproof.suggested_changes import SuggestedChange
 from clusterproof.wording import dashed
@@ -87,7 +88,7 @@ def explore_events(subject: Subject, search: OneSearch, progress: ProgressLine, 
             written.run()
             result, parts = _with_scenarios(result, written), [*parts, *written.parts]
     cells = tuple(joined_cells(plan, parts))
-    cells += tuple(_combined_cells(parts, {(each.workload, each.excuse) for each in cells}))
+    cells += tuple(_combined_cells(parts, {(each.workload, each.excuse_kind) for each in cells}))
     properties = tuple(map(with_one_trace_for_each_cell, result.properties))
     result = attrs.evolve(result, properties=(*properties, *single.without_row), cells=cells)
     return in_requested_order(with_untraced_shortages(EventPlan.of(subject), result), subject)
@@ -109,14 +110,14 @@ def _with_scenarios(result: CheckResult, written: WrittenSearch) -> CheckResult:
     return joined(attrs.evolve(result, properties=(*properties, *written.results), assumptions=assumptions))
 
 
-def _combined_cells(parts: Sequence[EventCell], told: Collection[tuple[str, str]]) -> Iterator[EventCell]:
+def _combined_cells(parts: Sequence[EventCell], told: Collection[tuple[str, Excuse | None]]) -> Iterator[EventCell]:
     """The column for several events has only the cells that are refuted, or whose runs have needed a further excuse.
 
     told: the workloads with the excuses that they need after one event.
     """
     for key, own in grouped((each.key, each) for each in parts if each.event == SEVERAL.event).items():
         refuted = [each for each in own if each.verdict is Verdict.REFUTED]
-        excused = (each for each in own if each.excuse and (each.workload, each.excuse) not in told)
+        excused = (each for each in own if each.excuse_kind and (each.workload, each.excuse_kind) not in told)
         waiting = [attrs.evolve(each, verdict=Verdict.UNDETERMINED, reason=NOTHING_FOUND) for each in excused]
         if refuted or waiting:
             yield joined_cell(key, refuted or waiting)

@@ -41,7 +41,7 @@ from clusterproof.checker.recovery.spared_nodes import loses_the_only_node
 from clusterproof.checker.recovery.unsearched import UNFINISHED
 from clusterproof.checker.render.focus import is_event
 from clusterproof.checker.reports.terminal.progress import ProgressLine
-from clusterproof.checker.results.cell import NO_OTHER_NODE, EventCell
+from clusterproof.checker.results.cell import EventCell
 from clusterproof.checker.results.reasons import joined_reasons
 from clusterproof.checker.results.result import CheckResult, Exploration, PropertyKey, PropertyResult, limited
 from clusterproof.checker.results.stop_reason import FIRST_REFUTATION, INTERRUPTED, StoppedBy, StopReason, stopped_by
@@ -55,6 +55,7 @@ from clusterproof.checker.search.engines.searches import CONTRADICTION
 from clusterproof.checker.search.shared.machines import ShowProgress
 from clusterproof.checker.search.shared.time_left import TimeLeft
 from clusterproof.data_classes import define, frozen
+from clusterproof.excuses import Excuse
 from clusterproof.limits import Effect, Limit, LimitKind
 from clusterproof.models.kubernetes.api.manifests import is_workload
 from clusterproof.models.kubernetes.one_way_needs import Delay, with_delays, without_uncordon
@@ -135,7 +136,7 @@ class EventSearch:
         if self.is_decided:
             return self._without_system(())
         if loses_the_only_node(self.plan, self.question):
-            untested = PropertyResult(name=CONVERGE, reason=NO_OTHER_NODE, untested=True)
+            untested = PropertyResult(name=CONVERGE, reason=Excuse.NO_OTHER_NODE.value, untested=True)
             return self._without_system([attrs.evolve(untested, object_name=row) for row in self.group.workloads])
         if self.group.exceeds_the_model:
             return self.skipped(EXCEEDS_THE_MODEL)

@@ -11,16 +11,16 @@ from clusterproof.checker.recovery.alone import moves_for, one_placement, simula
 from clusterproof.checker.recovery.excused import budgets_of_losses, excused_cells, standing_excuses, waiting_cells
 from clusterproof.checker.recovery.plan import EventPlan, WorkloadGroup
 from clusterproof.checker.recovery.questions import LOSS, REBOOT, UNASKED_KINDS, Question, asks_for_convergence
-from clusterproof.checker.results.cell import MAY_WAIT, UNDECIDED_EXCUSE, EventCell, joined_cell
+from clusterproof.checker.results.cell import MAY_WAIT, EventCell, joined_cell
 from clusterproof.checker.results.result import CheckResult, PropertyResult
 from clusterproof.checker.results.verdict import Verdict
 from clusterproof.checker.search.cluster_simulator.scenarios import Scenario
 from clusterproof.checker.search.shared.time_left import TimeLeft
+from clusterproof.excuses import Excuse
 from clusterproof.groups import grouped
 from clusterproof.limits import Limit, LimitKind
 from clusterproof.models.kubernetes.api.refs import Ref
 from clusterproof.models.kubernetes.check_scope import FAULTS
-from clusterproof.properties.excuses import Excuse
 from clusterproof.properties.needed_excuses import NEEDS_NO_EXCUSE, WITHOUT_EXCUSES
 from clusterproof.properties.workloads import CONVERGE
 
@@ -50,7 +50,7 @@ def searched_excuses(
     for row in plain:
         verdicts = {one.verdict for one in own if question.workload or one.object_name == row}
         if verdicts != {Verdict.PROVED}:  # a cell keeps its first excuse
-            yield EventCell(workload=row, event=question.event, excuse=UNDECIDED_EXCUSE)
+            yield EventCell(workload=row, event=question.event, excuse_kind=Excuse.UNDECIDED)
 
 
 def _doubtful(plan: EventPlan, group: WorkloadGroup, question: Question) -> set[str]:

@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 from collections.abc import Iterable, Iterator, Mapping, Sequence
+from operator import itemgetter
 
 from clusterproof.assumption_kinds import DetailLine
 from clusterproof.checker.inputs.clusters.cluster_scope import upgrades_of
@@ -21,13 +22,14 @@ from clusterproof.checker.recovery.questions import (
 )
 from clusterproof.checker.recovery.spared_nodes import loses_the_only_node, spared_node_limits
 from clusterproof.checker.results.account import Entry, exempt_lines
-from clusterproof.checker.results.cell import NO_OTHER_NODE, EventCell
+from clusterproof.checker.results.cell import EventCell
+from clusterproof.excuses import Excuse
 from clusterproof.groups import grouped
 from clusterproof.models.kubernetes.api.refs import Ref
 from clusterproof.models.kubernetes.check_scope import EFFECTS
 from clusterproof.models.kubernetes.setup.workloads import full_name, replicas_of, workloads_of
 from clusterproof.models.kubernetes.state.scope import ClusterScope
-from clusterproof.properties.excuses import Excuse, excuses, reason_for_a_zone
+from clusterproof.properties.excuses import excuses
 from clusterproof.properties.nodes import drain_is_not_blocked
 from clusterproof.properties.workloads import CONVERGE
 from clusterproof.wording import dashed, some_of
@@ -45,14 +47,13 @@ def waiting_cells(
         needed.setdefault(question.workload, Excuse.NEIGHBOUR)
     for row in group.rows(question):
         if excuse := needed.get(row):
-            why = reason_for_a_zone(excuse) if group.loses_a_zone else excuse.value
-            yield EventCell(workload=row, event=question.event, excuse=why)
+            yield EventCell(workload=row, event=question.event, excuse_kind=excuse)
 
 
-def standing_excuses(group: WorkloadGroup) -> dict[str, str]:
+def standing_excuses(group: WorkloadGroup) -> dict[str, Excuse]:
     """The excuses that follow from the manifests. Nobody misses the pod of a DaemonSet on a lost worker."""
     found = _excuses_in(group.constants) if group.scope.may_wait_for_a_worker() else {}
-    return {name: excuse for name, excuse in found.items() if excuse != Excuse.DAEMON_SET.value}
+    return {name: excuse for name, excuse in found.items() if excuse is not Excuse.DAEMON_SET}
 
 
 def excused_cells(plan: EventPlan) -> Iterator[EventCell]:
@@ -64,14 +65,14 @@ def excused_cells(plan: EventPlan) -> Iterator[EventCell]:
             if loses_the_only_node(plan, question):
                 yield from _without_any_node(plan, question, set(group.workloads) - without_pods)
                 continue
-            waiting = dict.fromkeys(group.promises.get(question, Promise()).waiting, Excuse.NEED.value) | own
+            waiting = dict.fromkeys(group.promises.get(question, Promise()).waiting, Excuse.NEED) | own
             if waiting or plan.additions.has_further_events:
                 waiting = _under(plan.request_for(group, [question]), group, waiting)
             rows = (row for row in group.rows(question) if row in waiting and row not in without_pods)
-            yield from (EventCell(workload=row, event=question.event, excuse=waiting[row]) for row in rows)
+            yield from (EventCell(workload=row, event=question.event, excuse_kind=waiting[row]) for row in rows)
 
 
-def _under(request: Request, group: WorkloadGroup, waiting: dict[str, str]) -> dict[str, str]:
+def _under(request: Request, group: WorkloadGroup, waiting: dict[str, Excuse]) -> dict[str, Excuse]:
     """The excuses that the faults and properties of one search bring into play. waiting: those from convergence."""
     asked = {*map(dashed, request.properties)} if budgets_of_losses(request) else set()
     waiting = waiting if CONVERGE in asked else {}
@@ -80,14 +81,14 @@ def _under(request: Request, group: WorkloadGroup, waiting: dict[str, str]) -> d
         return waiting
     # The drained worker may be the lost one, whose kubelet confirms no deletion.
     evicted = (name for name in group.workloads if Ref.named(name).kind not in (*UNASKED_KINDS, "DaemonSet"))
-    return dict.fromkeys(evicted, Excuse.DRAIN.value) | waiting
+    return dict.fromkeys(evicted, Excuse.DRAIN) | waiting
 
 
 def _without_any_node(plan: EventPlan, question: Question, rows: Iterable[str]) -> Iterator[EventCell]:
     limits = tuple(spared_node_limits(plan, question))
     for row in rows:
         if Ref.named(row).kind not in UNASKED_KINDS:
-            yield EventCell(workload=row, event=question.event, excuse=NO_OTHER_NODE, limits=limits)
+            yield EventCell(workload=row, event=question.event, excuse_kind=Excuse.NO_OTHER_NODE, limits=limits)
 
 
 def budgets_of_losses(request: Request) -> list[int | str]:
@@ -104,10 +105,10 @@ def _without_pods(plan: EventPlan) -> set[str]:
     return empty.difference(scalers(manifests), open_counts(manifests))
 
 
-def _excuses_in(scope: ClusterScope) -> dict[str, str]:
+def _excuses_in(scope: ClusterScope) -> dict[str, Excuse]:
     workers = filter(scope.can_lose, scope.nodes)
     found = (each for n in workers for each in excuses(scope, n).items())
-    return {name: excuse.value for name, excuse in found if Ref.named(name).kind not in UNASKED_KINDS}
+    return {name: excuse for name, excuse in found if Ref.named(name).kind not in UNASKED_KINDS}
 
 
 def excused_lines(plan: EventPlan, account: Sequence[Entry]) -> Iterator[str]:
@@ -128,9 +129,9 @@ def excused_lines(plan: EventPlan, account: Sequence[Entry]) -> Iterator[str]:
 
 def _after_a_loss(plan: EventPlan, scopes: Sequence[ClusterScope], request: Request) -> Iterator[str]:
     without_pods = _without_pods(plan)
-    found = sorted(each for scope in scopes for each in _excuses_in(scope).items() if each[0] not in without_pods)
-    for excuse, names in grouped((excuse, name) for name, excuse in found).items():
-        yield DetailLine(f"{', '.join(names)} may wait until a lost node returns, because {excuse}.")
+    found = (each for scope in scopes for each in _excuses_in(scope).items() if each[0] not in without_pods)
+    for excuse, names in grouped((excuse, name) for name, excuse in sorted(found, key=itemgetter(0))).items():
+        yield DetailLine(f"{', '.join(names)} may wait until a lost node returns, because {excuse.value}.")
     if budgets_of_losses(request) != [1] or scopes[0].user.drains:
         yield "While a second node is lost or being drained, no workload is required to recover."
     servers = shared_servers(scopes[0].nodes.values())

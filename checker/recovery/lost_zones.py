@@ -9,6 +9,7 @@ from clusterproof.checker.inputs.targets.errors import UsageError
 from clusterproof.checker.inputs.targets.request import Request
 from clusterproof.checker.recovery.plan import EventPlan, WorkloadGroup
 from clusterproof.checker.recovery.questions import UNASKED_KINDS
+from clusterproof.excuses import ZONE_REASONS, Excuse, reason_for_a_zone
 from clusterproof.groups import grouped
 from clusterproof.limits import Limit, LimitKind
 from clusterproof.models.kubernetes.api.refs import Ref
@@ -18,7 +19,7 @@ from clusterproof.models.kubernetes.components.lost_zones import can_lose_zone_o
 from clusterproof.models.kubernetes.decisions.node_lifecycle import zone_name
 from clusterproof.models.kubernetes.setup.initial.pod_pools import pod_pools
 from clusterproof.models.kubernetes.state.scope import ClusterScope
-from clusterproof.properties.excuses import ZONE_REASONS, Excuse, excuses, has_tied_claim, reason_for_a_zone
+from clusterproof.properties.excuses import excuses, has_tied_claim
 from clusterproof.wording import some_of
 
 MAX_NAMES = 12

@@ -24,7 +24,7 @@ from clusterproof.checker.search.replay.replay import ReplayError
 from clusterproof.checker.search.shared.answers import Counterexample, EngineAnswer
 from clusterproof.checker.search.simulator import LimitError
 from clusterproof.data_classes import define
-from clusterproof.properties.excuses import Excuse
+from clusterproof.excuses import Excuse
 from clusterproof.properties.needed_excuses import needed_excuses
 from clusterproof.runtime.compiled import Compiled
 from clusterproof.runtime.instances import PropertyInstance

@@ -11,8 +11,7 @@ from support.kubernetes.builder import apart, app, as_text, node, webhook, workl
 from clusterproof.checker.cli import main
 from clusterproof.checker.recovery import guarantees
 from clusterproof.checker.recovery.event_search import EventSearch
-from clusterproof.checker.results.cell import UNDECIDED_EXCUSE
-from clusterproof.properties.excuses import Excuse
+from clusterproof.excuses import Excuse
 from clusterproof.system import Bounds
 
 pytestmark = [pytest.mark.slow, pytest.mark.usefixtures("in_empty_folder")]
@@ -103,5 +102,5 @@ def test_unfinished_searches_leave_no_plain_proof(monkeypatch):
 
     found = cell(ROLLOUT, workload())
 
-    assert found["excuse"] == UNDECIDED_EXCUSE
+    assert found["excuse"] == Excuse.UNDECIDED.value
     assert [each["code"] for each in found["limits"]] == ["not-played-back"]

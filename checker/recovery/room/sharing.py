@@ -131,5 +131,5 @@ def _answered(search: EventSearch, whole: WholeSearch, cells: Sequence[EventCell
     left += (Simplification(cover=Cover.NOTHING, limit=one, rows=(e.workload,)) for e in cells for one in e.limits)
     if whole.is_from_dump:
         left.append(one_placement_only(search.group, search.question))
-    waiting = (EventCell(workload=each.workload, event=each.event, excuse=each.excuse) for each in cells if each.excuse)
+    waiting = (EventCell(workload=e.workload, event=e.event, excuse_kind=e.excuse_kind) for e in cells if e.excuse_kind)
     return attrs.evolve(search, unanswered=tuple(left), waiting=(*search.waiting, *waiting))

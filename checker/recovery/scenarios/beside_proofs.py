@@ -64,8 +64,8 @@ class RunsBesideProofs:
         reason = INTERRUPTED if was_interrupted() else share_of(self.limit.over())
         unplayed = self._wanted(passing, simulated)
         result = _with_parts(result, *_without_proofs(result, dict.fromkeys(unplayed, reason)))
-        excuses = {each.key: each.excuse for each in self._waiting}
-        cells = tuple(attrs.evolve(each, excuse=each.excuse or excuses.get(each.key, "")) for each in result.cells)
+        excuses = {each.key: each.excuse_kind for each in self._waiting}
+        cells = tuple(attrs.evolve(e, excuse_kind=e.excuse_kind or excuses.get(e.key)) for e in result.cells)
         return attrs.evolve(result, cells=cells, scenarios=self._played)
 
     @cached_property
