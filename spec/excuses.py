@@ -16,6 +16,7 @@ class Excuse(Enum):
     SECOND_WORKER = "more than one worker is away"
     DRAIN = "the drain of a lost node does not finish"
     NEIGHBOUR = "a workload that is checked together with them waits for that node"
+    KEPT_APART = "the pods keep apart and have no other place, while at least half of them stay ready"
     NO_OTHER_NODE = "the cluster has no other node"
     UNDECIDED = "the search for a proof that they recover without it did not finish"
 

@@ -34,7 +34,9 @@ class Loss:
     without_room: tuple[str, ...] = ()
     """The pods that find no room, in the worst order that was tried."""
     waiting: tuple[str, ...] = ()
-    """The pods that need not run elsewhere, or that no amount of room would let."""
+    """The pods that need not run elsewhere, or that wait for a new node."""
+    held: tuple[str, ...] = ()
+    """The workloads with a pod that must run elsewhere, although its rules allow no other node. Each is named once."""
     is_proved_by_sum: bool = False
     """Whether some pod lacks room in every order."""
     added_by: str = ""

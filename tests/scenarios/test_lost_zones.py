@@ -15,6 +15,7 @@ from clusterproof.checker.recovery import proving
 from clusterproof.checker.recovery.room.records import no_room
 from clusterproof.checker.search.cluster_simulator.scenarios import ScenarioPlayer
 from clusterproof.checker.search.simulator import LimitError
+from clusterproof.excuses import Excuse
 from clusterproof.models.kubernetes.api.topology import ETCD_ROLE, ZONE
 
 pytestmark = [pytest.mark.slow, pytest.mark.usefixtures("in_empty_folder")]
@@ -69,7 +70,7 @@ CASES = {
     ),
     "a large zone goes with its server": (web(), [*servers("abc"), *workers("aaab")], "", 0),
     "servers take the pods": (web(), servers("abc", take_pods=True), "", 0),
-    "servers leave too few hosts": ([workload(pod=apart(), replicas=4)], [*servers("abc"), *workers("aabcd")], "", 1),
+    "servers leave too few hosts": ([workload(pod=apart(), replicas=4)], [*servers("abc"), *workers("aaabc")], "", 1),
     "a zone has the quorum": (web(), [*servers("aab"), *workers("ab")], "", 3),
     "a server is down already": (web(), [DOWN, *servers("abc")[1:], *workers("abc")], "", 3),
     "one server runs etcd": (web(), [MEMBER, *servers("abc", take_pods=True)[1:]], "", 3),
@@ -164,3 +165,90 @@ def test_a_doubt_about_the_room_is_no_answer(monkeypatch):
     monkeypatch.setattr(proving, "with_shortages", with_doubts)
 
     assert words(ask(web(), workers("ab")).data) == {"web": "UNDETERMINED"}
+
+
+def zonal(replicas: int = 3, quorum: str = "", **pod) -> list[dict]:
+    """Return a Deployment with at most one pod in each zone."""
+    found = workload(pod=apart(key=ZONE) | pod, replicas=replicas)
+    return [dumps.changed(found, "metadata", annotations={"clusterproof/quorum": quorum}) if quorum else found]
+
+
+def on_hosts(**pod) -> list[dict]:
+    """Return a Deployment of four pods on different nodes, of which a dump shows each on one of the first nodes."""
+    return [workload(pod=apart() | pod, replicas=4), *(dumps.pod(f"web-{i}", f"n{i}") for i in range(4))]
+
+
+ETCD = [{"name": "main", "image": "etcd:3"}]
+FOR_EVER = [{"key": "node.kubernetes.io/unreachable", "operator": "Exists", "effect": "NoExecute"}]
+CORDONED = dumps.changed(workers("abcd")[3], "spec", unschedulable=True)
+SMALL = node("n3", {ZONE: "d"}, SIZE | {"cpu": "1"})
+RIVAL = workload("rival", pod=apart("web") | {"nodeSelector": {ZONE: "d"}}, replicas=1)
+RUNNING = [dumps.pod(f"web-{i}", f"n{i}") for i in range(3)]
+UNREADY = dumps.changed(RUNNING[2], "status", conditions=[dumps.condition("Ready", False)])
+KEPT_APART = {
+    "two of three stay": (zonal(), workers("abc"), True),
+    "one of two stays": (zonal(2), workers("ab"), True),
+    "two of four stay": (on_hosts(), workers("aabb"), True),
+    "one of four stays, and one moves": (on_hosts(), workers("aaabc"), False),
+    "two stay without a grace period": (on_hosts(terminationGracePeriodSeconds=0), workers("aabb"), True),
+    "one stays without a grace period": (on_hosts(terminationGracePeriodSeconds=0), workers("aaabc"), False),
+    "both may be in one zone": ([*web(**apart()), *RUNNING[:2]], workers("aba"), False),
+    "a pod never had a place": (zonal(4), workers("abc"), False),
+    "all are ready now": ([*zonal(), *RUNNING], workers("abc"), True),
+    "one is not ready now": ([*zonal(), *RUNNING[:2], UNREADY], workers("abc"), False),
+    "a guessed quorum stays": (zonal(containers=ETCD), workers("abc"), True),
+    "a guessed quorum is lost": (zonal(2, containers=ETCD), workers("ab"), False),
+    "a declared quorum stays": (zonal(quorum="2"), workers("abc"), True),
+    "a declared quorum is lost": (zonal(quorum="3"), workers("abc"), False),
+    "an eviction would not help": (zonal(tolerations=FOR_EVER), workers("abc"), True),
+    "an eviction would help": (zonal(tolerations=FOR_EVER), workers("abcd"), False),
+    "the free node is cordoned": (zonal(), [*workers("abc"), CORDONED], False),
+    "the free node is small": (zonal(**requests(cpu=2)), [*workers("abc"), SMALL], False),
+    "another workload closes the free node": ([RIVAL, *zonal(), *RUNNING], workers("abcd"), False),
+    "a spread holds the pod": ([workload(pod=apart() | spread(key=ZONE), replicas=3)], workers("aabbcc"), False),
+}
+"""The objects, the nodes, and whether the Deployment may wait."""
+
+
+@pytest.mark.parametrize(("objects", "nodes", "may_wait"), KEPT_APART.values(), ids=KEPT_APART)
+def test_replicas_that_keep_apart_may_wait_for_their_zone(objects, nodes, may_wait):
+    """The cell and the count of capacity excuse the same pods, and only if each condition holds."""
+    ran = ask(objects, nodes)
+    cell = next(each for each in ran.data["cells"] if each["workload"] == "Deployment/web")
+    loss = ran.data["capacity"][0]["losses"][0]
+
+    wanted = (0, "simulated", Excuse.KEPT_APART.value) if may_wait else (1, "REFUTED", None)
+    assert (ran.code, cell["shown"], cell["excuse"]) == wanted
+    assert ("Deployment/web" in loss["waiting"]) == may_wait
+
+
+@pytest.mark.parametrize("command", ["check", "explore --examples 5"])
+def test_they_must_not_wait_for_a_worker(command):
+    """The same pods are refuted for a lost worker, even if it is the only one of its zone."""
+    result = ask([*zonal(), *RUNNING], workers("abc"), "--event worker-lost", command).data
+
+    assert [each["event"] for each in result["cells"] if each["excuse"]] == ["zone-lost"]
+    assert words(result, "worker-lost") == {"web": "REFUTED"}
+
+
+@pytest.mark.parametrize(("options", "code"), [("", 0), ("--fault crash-node=1", 1)])
+def test_they_must_not_wait_beside_another_fault(options, code):
+    """The excuse covers the loss of a zone alone."""
+    assert ask(zonal(), workers("abc"), f"--examples 2 {options}", "explore").code == code
+
+
+def test_a_held_pod_without_an_excuse_does_not_fit():
+    """The count of capacity neither lets such a pod wait nor says that it fits."""
+    result = ask([*zonal(), *RUNNING], workers("abc"), event="worker-lost").data
+    losses = [each["losses"][0] for each in result["capacity"]]
+
+    assert [(each["fit"], each["waiting"], each["held"]) for each in losses] == [
+        ("does not fit", [], ["Deployment/web"]),
+        ("fits in every order", ["Deployment/web"], []),
+    ]
+
+
+def test_a_trace_of_0_7_has_no_such_excuse():
+    """A pod that waits apart is still a failure in the model of that release, so its traces replay."""
+    assert ask(zonal(), workers("abc"), "--set model=0.7 --out traces").code == 1
+    assert [main(["replay", str(each)]) for each in Path("traces").glob("*.json")] == [0]

@@ -4,6 +4,7 @@ from __future__ import annotations
 
 import attrs
 
+from clusterproof.checker.inputs.clusters.facts.quorums import ready_without_a_zone
 from clusterproof.checker.inputs.clusters.inputs import Inputs, modelled
 from clusterproof.checker.inputs.clusters.settings import BY_KEY, SCHEDULERS, STARTS
 from clusterproof.checker.inputs.clusters.traffic import traffic_of
@@ -75,6 +76,7 @@ def cluster_scope(request: Request, inputs: Inputs, names: Names | None = None) 
         faults=faults,
         default_faults=not request.is_on(RECOVERY),
         asks_for_recovery=request.is_on(RECOVERY),
+        ready_without_a_zone=ready_without_a_zone(inputs.applied[0]) if _may_wait_apart(request) else {},
         keeps_unused_admission=reads_admission or request.release < Release.V0_5,
         timing=request.choice("timing", "timed", "untimed"),
         start=request.choice("start", *STARTS),
@@ -93,6 +95,13 @@ def cluster_scope(request: Request, inputs: Inputs, names: Names | None = None) 
 def loses_a_zone(request: Request) -> bool:
     """Whether one of its faults takes a whole zone. Wrong names are ignored."""
     return any(each.budget and name in EFFECTS and EFFECTS[name].loses_a_zone for name, each in request.faults.items())
+
+
+def _may_wait_apart(request: Request) -> bool:
+    """Whether replicas that keep apart have an excuse. It must not cover what another fault or an action does."""
+    is_alone = sum(bool(each.budget) for each in request.faults.values()) == 1
+    is_alone = is_alone and not (request.actions or upgrades_of(request))
+    return is_alone and loses_a_zone(request) and request.is_on(RECOVERY) and request.release >= Release.V0_8
 
 
 def upgrades_of(request: Request) -> int:

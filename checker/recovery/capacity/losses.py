@@ -4,11 +4,12 @@ from __future__ import annotations
 
 from collections import Counter
 from collections.abc import Iterable, Iterator, Mapping, Sequence
-from functools import cached_property, partial
+from functools import partial
 from itertools import islice
 
 from clusterproof.checker.inputs.clusters.dumped_pods import unhealthy_nodes
 from clusterproof.checker.inputs.clusters.events.catalogue import CHECKED_EVENTS
+from clusterproof.checker.inputs.clusters.facts.quorums import ready_without_a_zone
 from clusterproof.checker.inputs.clusters.whole import WholeCluster
 from clusterproof.checker.recovery.capacity.added_nodes import added_by, lost_autoscalers
 from clusterproof.checker.recovery.capacity.moving import MovingPod, Order, Removal
@@ -47,12 +48,8 @@ class CountedLoss:
     """The workloads whose rules keep a pod from every other node, each with the autoscaler that would help, if any."""
     lost_autoscalers: frozenset[str]
     """Those that have no pod left in an order in which some pod needs a node."""
-
-    @cached_property
-    def unreplaced(self) -> set[str]:
-        """The workloads with a pod that is never evicted, although the model has no excuse for them."""
-        staying = ((pods, n) for pods, n in self.removal.leaving if not self.removal.is_replaced(pods))
-        return {pods.name for pods, n in staying if not (pods.has_no_successor or self.removal.may_wait(pods, n))}
+    unreplaced: frozenset[str]
+    """The workloads with a pod that is never evicted, although the model has no excuse for them."""
 
     @property
     def stranded(self) -> set[str]:
@@ -111,10 +108,11 @@ def counted_events(
     if not wanted:
         return
     start, sizes = best_deployment(load), {each: size_of(load, each) for each in load.movable}
+    removal = partial(Removal, start=start, ready_without_a_zone=ready_without_a_zone(whole.inputs.applied[0]))
     for question in wanted:
         if units := _units(load, question.effects):
             counter = _Counter(whole=whole, growth=growth, sizes=sizes, allowance=MAX_BINDINGS // len(units))
-            removals = {name: Removal(start=start, lost=own, event=question.effects) for name, own in units.items()}
+            removals = {name: removal(lost=own, event=question.effects) for name, own in units.items()}
             losses = [counter.counted(name, each) for name, each in removals.items()]
             yield CountedEvent(question=question, losses=losses, is_asked=question in questions)
 
@@ -149,7 +147,9 @@ class _Counter:
         bad = [each for each in orders if each.without_room]
         worst = max(orders, key=lambda each: len(each.without_room))
         fit = Fit.TRIED_ORDERS if unsure or removal.start.added else Fit.EVERY_ORDER
-        if bad or self._takes_the_last_worker(removal):
+        held_back, unreplaced = frozenset(self._held(removal, orders)), _unreplaced(removal, worst)
+        stuck = {each for each, adder in held_back if not (adder or removal.may_wait_for_another(each))}
+        if bad or stuck or self._takes_the_last_worker(removal):
             fit = Fit.NO
         waiting = [pods for pods, _ in removal.leaving if not removal.is_replaced(pods)]
         waiting += (each.pods for each in removal.moving if each.is_excused or each in worst.held)
@@ -161,7 +161,8 @@ class _Counter:
             fit=fit,
             left=room_left(removal),
             without_room=self._names(each.pods for each in worst.without_room),
-            waiting=self._names(waiting),
+            waiting=self._names(each for each in waiting if each.name not in stuck | unreplaced),
+            held=self._names(removal.start.load.pods[each] for each in sorted(stuck)),
             is_proved_by_sum=bool(bad) and is_short_in_every_order(removal, held),
             added_by=added_by(self.growth, removal, bad),
         )
@@ -169,7 +170,8 @@ class _Counter:
             loss=loss,
             removal=removal,
             bad_orders=bad if loss.is_short else (),
-            held_back=frozenset(self._held(removal, orders)),
+            held_back=held_back,
+            unreplaced=unreplaced,
             lost_autoscalers=frozenset(self._lost_autoscalers(removal, orders)),
         )
 
@@ -177,7 +179,7 @@ class _Counter:
         """Each workload that its rules hold back without an excuse, with who would add a node for it, if anybody."""
         for order, pod in ((each, one) for each in orders for one in each.held):
             pods, nodes = pod.pods, removal.start.load.scope.nodes
-            if removal.may_wait(pods, pod.home):
+            if removal.may_wait_after(order, pods, pod.home):
                 continue
             if removal.event.drains and (pods.allowed or is_meant_for(pods.pod.spec, nodes[NodeId(pod.home)])):
                 continue  # the node returns
@@ -189,8 +191,8 @@ class _Counter:
 
     def _lost_autoscalers(self, removal: Removal, orders: Sequence[Order]) -> Iterator[str]:
         for order in orders:
-            needs_a_node = order.without_room or any(not removal.may_wait(e.pods, e.home) for e in order.held)
-            if self.growth is not None and needs_a_node:
+            are_excused = (removal.may_wait_after(order, each.pods, each.home) for each in order.held)
+            if self.growth is not None and (order.without_room or not all(are_excused)):
                 yield from lost_autoscalers(self.growth, removal, order)
 
     def _takes_the_last_worker(self, removal: Removal) -> bool:
@@ -213,6 +215,11 @@ class _Counter:
     def _names(self, workloads: Iterable[Pods]) -> tuple[str, ...]:
         stand_ins = self.whole.dumped.stand_ins
         return tuple(str(stand_ins[each.name].owner) if each.is_stand_in else each.name for each in workloads)
+
+
+def _unreplaced(removal: Removal, order: Order) -> frozenset[str]:
+    staying = ((pods, n) for pods, n in removal.leaving if not (removal.is_replaced(pods) or pods.has_no_successor))
+    return frozenset(pods.name for pods, n in staying if not removal.may_wait_after(order, pods, n))
 
 
 def _may_lack_room(removal: Removal) -> list[MovingPod]:

@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from collections.abc import Sequence
+from collections.abc import Mapping, Sequence
 from functools import cached_property, partial
 
 import attrs
@@ -20,7 +20,7 @@ from clusterproof.models.kubernetes.decisions.scheduling.filling import fits
 from clusterproof.models.kubernetes.decisions.taint_eviction import Action, Decision, process_pod_on_node
 from clusterproof.models.kubernetes.state.names import NodeId
 from clusterproof.models.kubernetes.state.scope import ClusterScope
-from clusterproof.properties.excuses import is_meant_for, own_excuse
+from clusterproof.properties.excuses import excuses, is_kept_apart, is_meant_for, own_excuse
 
 _UNREACHABLE = api.Taint(key=READY_TAINTS["Unknown"], effect="NoExecute")
 
@@ -66,6 +66,8 @@ class Removal:
     start: Packing
     lost: tuple[str, ...]
     event: Effects
+    ready_without_a_zone: Mapping[str, int]
+    """As in `ClusterScope`."""
 
     @cached_property
     def leaving(self) -> list[tuple[Pods, str]]:
@@ -97,7 +99,9 @@ class Removal:
     def _scope(self) -> ClusterScope:
         """The constants by which excuses cover all lost nodes."""
         scope = self.start.load.scope
-        return attrs.evolve(scope, zones_may_be_lost=True) if self.event.loses_a_zone else scope
+        if not self.event.loses_a_zone:
+            return scope
+        return attrs.evolve(scope, zones_may_be_lost=True, ready_without_a_zone=self.ready_without_a_zone)
 
     def _new_pod(self, pods: Pods, home: str) -> MovingPod:
         if pods.is_daemon_set:
@@ -133,6 +137,21 @@ class Removal:
     def may_wait(self, pods: Pods, home: str) -> bool:
         """Whether the model excuses a workload while a lost node stays away."""
         return not self.event.drains and own_excuse(self._scope, pods.pool, NodeId(home)) is not None
+
+    def may_wait_after(self, order: Order, pods: Pods, home: str) -> bool:
+        """The same, with the excuse that depends on the places of the other replicas."""
+        if self.may_wait(pods, home):
+            return True
+        if not self.event.loses_a_zone:
+            return False
+        homes = [n for n in order.after.nodes_of(pods) if n not in self.lost]
+        homes += (n for each, n in self.leaving if each is pods)
+        return is_kept_apart(self._scope, pods.pool, pods.count, homes, self.lost)
+
+    def may_wait_for_another(self, name: str) -> bool:
+        """Whether the required affinity of a workload may hold it beside one that has an excuse."""
+        follows = self.start.load.pods[name].pod.spec.required_pod_affinity
+        return bool(follows) and name in excuses(self._scope, NodeId(self.lost[0]))
 
     def is_cordoned_out(self, pod: MovingPod) -> bool:
         """Whether all other nodes for the pod of a lost node are closed. These have no room, and excuse nothing."""

@@ -13,7 +13,8 @@ REPLACE_NODE = "Bring the node back, or replace it. Delete its Node object only 
 ALLOW_NODE = "Add a second node that the pods can use, or relax their placement rules if they do not need that node."
 ALLOW_ZONE = "Add a node that the pods can use in another zone, or relax their placement rules if they can run there."
 STANDBY = "To stay up, run a standby in another zone, with its own copy of any data."
-_FOR_A_ZONE: dict[Excuse | None, str] = {Excuse.PIN: ALLOW_ZONE}
+CARRY_LOAD = "Make sure that the remaining pods can carry the load."
+_FOR_A_ZONE: dict[Excuse | None, str] = {Excuse.PIN: ALLOW_ZONE, Excuse.KEPT_APART: CARRY_LOAD}
 _FOR_A_NODE: dict[Excuse | None, str] = {
     Excuse.STATEFUL_SET: DELETE_NODE,
     Excuse.CLAIM: DELETE_NODE,

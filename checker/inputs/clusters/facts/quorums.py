@@ -4,7 +4,9 @@ A PodDisruptionBudget alone does not say it: many charts write one for every Sta
 """
 
 import re
+from collections import Counter
 from collections.abc import Iterable, Sequence
+from math import ceil
 
 from clusterproof.checker.inputs.clusters.programs import application_containers, named, program_of, settings_of
 from clusterproof.checker.inputs.clusters.selecting import selects
@@ -12,7 +14,7 @@ from clusterproof.data_classes import frozen
 from clusterproof.models.kubernetes import api
 from clusterproof.models.kubernetes.api.operators import QUORUM, QUORUM_GROUP
 from clusterproof.models.kubernetes.manifests.data_stores import Voting, store_names
-from clusterproof.models.kubernetes.setup.workloads import Workload
+from clusterproof.models.kubernetes.setup.workloads import Workload, full_name, identity_of
 
 _ALWAYS = named(store_names(Voting.ALWAYS))
 """Programs whose members always vote."""
@@ -49,7 +51,27 @@ def shared_quorum(workload: Workload, workloads: Sequence[Workload]) -> Quorum |
 
 def quorum_of(workload: Workload, budgets: Iterable[api.PodDisruptionBudget]) -> int:
     """The number of pods of a workload, as it is written, that have to run for any of them to answer."""
-    if not isinstance(workload, api.StatefulSet) or workload.replicas < 2:
+    return _quorum(workload, budgets) if isinstance(workload, api.StatefulSet) else 1
+
+
+def ready_without_a_zone(manifests: api.Manifests) -> dict[str, int]:
+    """How many pods of each Deployment with a required anti-affinity must outlast a zone, for the others to wait.
+
+    A guess only withholds an excuse here. So it also applies to Deployments, and an unknown program needs a majority.
+    """
+    unready = Counter(each.workload for each in manifests.status.pods if each.is_active and not each.is_ready)
+    found = {}
+    for each in manifests.deployments:
+        if each.template.spec.required_pod_anti_affinity:
+            maker = manifests.made.get(identity_of(each))
+            is_unknown = maker is not None and maker.is_unknown
+            quorum = each.replicas // 2 + 1 if is_unknown else _quorum(each, manifests.pod_disruption_budgets)
+            found[full_name(each)] = max(quorum, ceil(each.replicas / 2)) + unready[identity_of(each)]
+    return found
+
+
+def _quorum(workload: api.StatefulSet | api.Deployment, budgets: Iterable[api.PodDisruptionBudget]) -> int:
+    if workload.replicas < 2:
         return 1
     majority = workload.replicas // 2 + 1
     said = workload.metadata.annotations.get(QUORUM)

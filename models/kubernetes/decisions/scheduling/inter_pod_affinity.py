@@ -27,7 +27,7 @@ def inter_pod_affinity(pod: PlacedPod, node: NodeInfo, all_nodes: Sequence[NodeI
     """Refuse a node by the pod's affinity, then by its anti-affinity, then by that of the pods already there."""
     if not _satisfies_affinity(pod, node, all_nodes):
         return AFFINITY
-    if not _satisfies_anti_affinity(pod, node, all_nodes):
+    if not satisfies_anti_affinity(pod, node, all_nodes):
         return ANTI_AFFINITY
     if not _satisfies_existing_anti_affinity(pod, node, all_nodes):
         return EXISTING_ANTI_AFFINITY
@@ -89,7 +89,7 @@ def _satisfies_affinity(pod: PlacedPod, node: NodeInfo, all_nodes: Sequence[Node
     return nobody_yet and all(term_matches(pod, term, pod) for term in terms)
 
 
-def _satisfies_anti_affinity(pod: PlacedPod, node: NodeInfo, all_nodes: Sequence[NodeInfo]) -> bool:
+def satisfies_anti_affinity(pod: PlacedPod, node: NodeInfo, all_nodes: Sequence[NodeInfo]) -> bool:
     """No pod in the domain matches one of the incoming pod's terms. Source: filtering.go, satisfyPodAntiAffinity"""
     return not any(
         term_matches(pod, term, other)
