@@ -1,7 +1,8 @@
 """The first line about a change: the worst that it does, or else what holds. Each clause needs a record of a trial."""
 
-from collections.abc import Iterator, Mapping, Sequence
+from collections.abc import Collection, Iterator, Mapping, Sequence
 
+from clusterproof.checker.drill.change.applying import held_back
 from clusterproof.checker.drill.change.environments import Review
 from clusterproof.checker.drill.change.judging import ROLLOUT
 from clusterproof.checker.drill.change.ledger import Use
@@ -64,7 +65,10 @@ def tried_in(found: ChangeResult) -> Tried:
     changed = {*sent, *change.unread}
     deployers = {ref: each for ref, each in change.new.deployers.items() if not changed.isdisjoint((ref, *each.inputs))}
     naming = {*(ref for ref, _, _ in pods_in(change.after)), *(Ref.to(e.by) for e in routes(change.after.written))}
-    rules = {each.rule for each in found.notes}
+    # A known mistake fails no run, but nothing may be said to work in spite of it.
+    notes = [*found.notes, *(each for each in found.result.notes if each.objects and each.objects[0] in sent)]
+    rules = {each.rule for each in notes}
+    invalid = {each.objects[0] for each in notes if each.rule in VALIDATION_CODES and not each.only_warns}
     return Tried(
         is_rendered=change.has_differences,
         unrendered=[ref for ref, each in deployers.items() if not each.rendered or each.rendered.omitted],
@@ -72,15 +76,15 @@ def tried_in(found: ChangeResult) -> Tried:
         unvalidated=[*(ref for ref in own if ref not in validated), *change.unread, *change.uncompared],
         may_be_refused=bool(rules & {"refused-update", *VALIDATION_CODES} or change.new.invalid_beside(change.old)),
         has_names=bool(change.deleted) or not naming.isdisjoint(sent),
-        may_lose_names=not rules.isdisjoint({"lost-name", "missing-backend"}),
-        rollouts=[*_rollouts(found)],
+        may_lose_names=not rules.isdisjoint({"lost-name", "missing-backend", "missing-object"}),
+        rollouts=[*_rollouts(found, invalid.intersection(sent))],
     )
 
 
-def _rollouts(found: ChangeResult) -> Iterator[Rollout]:
+def _rollouts(found: ChangeResult, invalid: Collection[Ref]) -> Iterator[Rollout]:
     change = found.change
     failing = {each.about for each in findings(found.result.answers) if each.name == CHANGE.name}
-    in_doubt = {Ref.to(each.new) for each in change.refused}
+    in_doubt = {Ref.to(each.new) for each in change.refused} | held_back(change, invalid)
     in_doubt |= {each.objects[0] for each in found.notes if each.rule == "lost-name" and not each.accepted}
     for ref in map(Ref.to, workloads_of(change.after)):
         starts = change.changes(ref, "spec", "template") or ref in change.added or ref in change.replaced

@@ -1,6 +1,5 @@
 """Decides which findings, notes and refusals of a drill fail a build: those that are new, and no mere weakness."""
 
-import re
 from collections.abc import Iterable, Iterator, Mapping, Sequence
 from pathlib import Path
 
@@ -14,6 +13,7 @@ from clusterproof.checker.inputs.targets.request import DrillChoice
 from clusterproof.checker.mistakes.notes import Note, Severity
 from clusterproof.checker.reports.conclusion.answers import Answer, all_findings
 from clusterproof.checker.reports.conclusion.baseline import Baseline, with_known
+from clusterproof.checker.reports.conclusion.pairing import paired
 from clusterproof.checker.results.mistake import VALIDATION_CODES
 from clusterproof.groups import grouped
 from clusterproof.models.kubernetes.setup.workloads import bare_name
@@ -34,12 +34,9 @@ def since_baseline(result: DrillResult, baseline: Baseline) -> DrillResult:
 
 def new_notes(notes: Iterable[Note], earlier: Iterable[tuple[str, Sequence[str]]]) -> list[Note]:
     """The notes that an earlier run did not have. earlier: the rule and the objects of its notes."""
-
-    def identity(rule: str, objects: Iterable[object]) -> str:
-        return re.sub(r"\[\d+]", "[]", f"{rule} {[*map(str, objects)]}")  # an item may move in its list
-
-    known = {identity(*each) for each in earlier}
-    return [each for each in notes if identity(each.rule, each.objects) not in known]
+    keyed = [((each.rule, *map(str, each.objects)), each) for each in notes]
+    known = paired(((rule, *objects) for rule, objects in earlier), (key for key, _ in keyed))
+    return [each for key, each in keyed if key not in known]
 
 
 def with_news(result: DrillResult, notes: Iterable[Note], refused: Iterable[tuple[str, str]]) -> DrillResult:

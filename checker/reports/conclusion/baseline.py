@@ -14,6 +14,7 @@ from attrs import Factory, evolve
 from clusterproof.checker.inputs.targets.errors import UsageError
 from clusterproof.checker.render.itf_reading import Reader, TraceFileError, read_unicode
 from clusterproof.checker.reports.conclusion.answers import Answer, AnswerKey, alerts, all_findings, findings
+from clusterproof.checker.reports.conclusion.pairing import paired
 from clusterproof.checker.reports.diagnostics.comment import Item, Summary, item_of
 from clusterproof.checker.results.cell import CellKey
 from clusterproof.checker.results.mistake import Consequence, MistakeKey
@@ -210,6 +211,8 @@ def differences(
     first: other differences.
     """
     since = ", ".join(paths)
+    moved = {old: new for new, old in paired(earlier, (each.key for each in answers)).items()}
+    earlier = {moved.get(key, key): each for key, each in earlier.items()}
     current = {answer.key[:2]: answer for answer in answers}
     kept = {before.key for each in all_findings(answers) if (before := _before(each, earlier))}
     found = findings(answers)
@@ -221,7 +224,7 @@ def differences(
     fixed = [
         each
         for key, each in missing
-        if key not in kept and key[:2] in current and current[key[:2]].state not in _NOT_FIXED
+        if each.key not in kept and key[:2] in current and current[key[:2]].state not in _NOT_FIXED
     ]
     items = [*first, *(item_of("new", alert) for alert in alerts(new))]
     items += [Item("longer", f"{each.text}; before: {before.text}") for each, before in longer.items()]

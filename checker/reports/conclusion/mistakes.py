@@ -2,7 +2,6 @@
 
 from __future__ import annotations
 
-import re
 from collections.abc import Collection, Sequence
 from typing import Any, NamedTuple
 
@@ -10,6 +9,7 @@ from attrs import evolve
 
 from clusterproof.checker.reports.conclusion.acceptance import Accepted, with_accepted
 from clusterproof.checker.reports.conclusion.answers import Answer, State
+from clusterproof.checker.reports.conclusion.pairing import paired
 from clusterproof.checker.reports.repository import in_repository
 from clusterproof.checker.results.mistake import VALIDATION_CODES, Consequence, Mistake, MistakeKey
 
@@ -55,23 +55,20 @@ def judged_mistakes(
     is_validated: bool = True,
 ) -> list[JudgedMistake]:
     """Mark the accepted and the known mistakes. earlier, is_validated: as in `Baseline`."""
-    judged, known = [], {*map(_without_indexes, earlier or ())}
-    for mistake, answer in zip(mistakes, with_accepted(map(_answer, mistakes), accepted), strict=True):
+
+    def is_unsought(mistake: Mistake) -> bool:
+        return earlier is None or (not is_validated and mistake.code in VALIDATION_CODES)
+
+    keys = [evolve(each, consequence=Consequence.WARNS).key if is_unsought(each) else each.key for each in mistakes]
+    judged, known = [], paired(earlier or (), keys)
+    for mistake, key, answer in zip(mistakes, keys, with_accepted(map(_answer, mistakes), accepted), strict=True):
         state = answer.state
-        is_unsought = earlier is None or (not is_validated and mistake.code in VALIDATION_CODES)
-        key = evolve(mistake, consequence=Consequence.WARNS).key if is_unsought else mistake.key
-        if state != "accepted" and _without_indexes(key) in known:
+        if state != "accepted" and key in known:
             state = "known"
-        elif state == "finding" and is_unsought:  # nobody can tell whether it is new
+        elif state == "finding" and is_unsought(mistake):  # nobody can tell whether it is new
             state = "warning"
         judged.append(JudgedMistake(mistake, evolve(answer, state=state)))
     return judged
-
-
-def _without_indexes(key: MistakeKey) -> MistakeKey:
-    """A mistake stays known if its item moves in a list."""
-    code, about, consequence = key
-    return code, re.sub(r"\[\d+]", "[]", about), consequence
 
 
 def _answer(mistake: Mistake) -> Answer:
