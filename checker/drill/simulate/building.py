@@ -10,7 +10,12 @@ from clusterproof.checker.drill.plan.shrinking import fewer_nodes
 from clusterproof.checker.drill.simulate.capacity import ROLLING
 from clusterproof.checker.drill.simulate.cluster import DrilledCluster
 from clusterproof.checker.inputs.clusters.assumed_capacity import with_unlimited_capacity
-from clusterproof.checker.inputs.clusters.assumed_labels import contested_labels, shunned_labels, with_wanted_labels
+from clusterproof.checker.inputs.clusters.assumed_labels import (
+    contested_labels,
+    shunned_labels,
+    usual_labels,
+    with_wanted_labels,
+)
 from clusterproof.checker.inputs.clusters.facts.applications import Application
 from clusterproof.checker.inputs.clusters.facts.simplifying import Simplifier
 from clusterproof.checker.inputs.clusters.invented import invented_facts
@@ -42,7 +47,7 @@ def drilled_cluster(
     if not bare.labels_known:
         cluster = attrs.evolve(cluster, unknown_labels=contested_labels(cluster.manifests))
         labelled = with_wanted_labels(cluster.topology, cluster.manifests)
-        usual = {key for node in cluster.topology.nodes for key in node.labels}  # every real node has these, too
+        usual = usual_labels(cluster.topology, labelled)
         unknown = cluster.unknown_labels | ({*shunned_labels(labelled, cluster.manifests)} - usual)
         cluster = attrs.evolve(cluster, topology=labelled, unknown_labels=unknown)
     cluster = attrs.evolve(cluster, invented=invented_facts(manifests, topology, cluster.topology))

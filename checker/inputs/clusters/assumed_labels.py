@@ -96,6 +96,12 @@ def shunned_labels(topology: api.Topology, manifests: api.Manifests) -> Iterator
             yield from (e.key for e in found if e.operator in ("NotIn", "DoesNotExist") and e.key not in own)
 
 
+def usual_labels(plain: api.Topology, labelled: api.Topology) -> set[str]:
+    """The keys that real nodes have, too: those of a plain cluster, unless workers were given other values for them."""
+    before, after = ({label for node in _workers(each) for label in node.labels.items()} for each in (plain, labelled))
+    return {key for node in plain.nodes for key in node.labels} - {key for key, _ in after - before}
+
+
 def _workers(topology: api.Topology) -> list[api.NodeSpec]:
     names = set(workers_of(topology.nodes))
     return [node for node in topology.nodes if node.name in names]

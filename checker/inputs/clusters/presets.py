@@ -11,7 +11,7 @@ from itertools import count
 
 import attrs
 
-from clusterproof.assumption_kinds import SpecificAssumption
+from clusterproof.assumption_kinds import ShortForm, SpecificAssumption
 from clusterproof.checker.inputs.clusters.assumed_capacity import (
     with_autoscaled_replicas,
     with_capacity,
@@ -20,6 +20,7 @@ from clusterproof.checker.inputs.clusters.assumed_capacity import (
 from clusterproof.checker.inputs.clusters.assumed_labels import (
     in_one_region,
     shunned_labels,
+    usual_labels,
     wanted_labels,
     with_wanted_labels,
     with_wanted_names,
@@ -81,7 +82,8 @@ def with_enough_workers(inputs: Inputs, request: Request) -> tuple[Inputs, Reque
     request = attrs.evolve(request, settings={**request.settings, "workers": str(needed)})
     assumed = SpecificAssumption(
         "The cluster is assumed to have enough worker nodes for the pods that must run on different nodes. "
-        f"{GIVE_WORKERS}"
+        f"{GIVE_WORKERS}",
+        ShortForm("enough workers to keep pods apart (--workers N)"),
     )
     return attrs.evolve(inputs, topology=read_topology(request), assumed=(*inputs.assumed, assumed)), request
 
@@ -93,7 +95,8 @@ def with_check_preset(inputs: Inputs, request: Request) -> Inputs:
         scaled = with_autoscaled_replicas(manifests) if request.release >= Release.V0_4 else manifests
         larger = with_capacity(topology, scaled)
         if larger != topology:
-            assumed.append(SpecificAssumption(f"Each node is assumed to be large enough for all pods. {GIVE_NODES}"))
+            line = f"Each node is assumed to be large enough for all pods. {GIVE_NODES}"
+            assumed.append(SpecificAssumption(line, ShortForm("large enough nodes (--nodes FILE)")))
         topology = larger
     if not (request.nodes or request.cluster):
         labelled = with_wanted_labels(topology, manifests)
@@ -101,10 +104,11 @@ def with_check_preset(inputs: Inputs, request: Request) -> Inputs:
         for old, node in zip(topology.nodes, labelled.nodes, strict=True):
             for key, value in node.labels.items() - old.labels.items():
                 new.setdefault(key, set()).add(value)
-        labels = ", ".join(f"{key}={'|'.join(sorted(values))}" for key, values in sorted(new.items()))
+        labels = tuple(f"{key}={'|'.join(sorted(values))}" for key, values in sorted(new.items()))
         if labels:
-            line = f"The worker nodes are assumed to have the labels that pods need ({labels})."
-            assumed.append(SpecificAssumption(f"{line} {GIVE_NODES}"))
+            line = f"The worker nodes are assumed to have the labels that pods need ({', '.join(labels)})."
+            short = ShortForm("nodes with {names} (--nodes FILE)", labels)
+            assumed.append(SpecificAssumption(f"{line} {GIVE_NODES}", short))
         topology = labelled
     return attrs.evolve(inputs, topology=topology, assumed=tuple(assumed))
 
@@ -148,23 +152,29 @@ def _with_nodes(inputs: Inputs, request: Request) -> Inputs:
     manifests = with_autoscaled_replicas(applied[0])
     sizes = [resource for key, resource in SIZES.items() if key in request.settings]
     assumed = [] if sizes else ["nodes of unlimited size"]
+    words = ["nodes" if sizes else "nodes of any size"]
     if not request.cluster:
         topology = min(_candidates(inputs, request, manifests), key=lambda each: _missing_workers(each, manifests))
         if any(wanted_labels(manifests)):
             assumed.append("the node labels that pods need")
+            words.append("with the needed labels")
         if "workers" not in request.settings and request.is_on(SPARE_WORKERS, default=True):
             topology = _with_spares(topology)
             assumed.append("enough nodes to lose one in each zone and node pool")
+            words.insert(0, "spare")
         zones = {node.labels[ZONE] for node in topology.nodes if ZONE in node.labels}
         if zones and "zones" not in request.settings:
             assumed.insert(0, counted(len(zones), "zone"))
+            words.append(f"in {counted(len(zones), 'zone')}")
         if len({node.labels[REGION] for node in topology.nodes if REGION in node.labels}) == 1:
             assumed.insert(0, f"one region ({REGION})")
-        usual = {key for node in inputs.topology.nodes for key in node.labels}
+            words.append(f"in one {REGION}")
+        usual = usual_labels(inputs.topology, topology if request.release >= Release.V0_8 else inputs.topology)
         shunned = set(shunned_labels(topology, manifests)) - usual
         inputs = attrs.evolve(inputs, invented=(*inputs.invented, *limits_of_labels(manifests, topology, shunned)))
         applied = tuple(without_labels(each, shunned) for each in applied)
-    lines = [SpecificAssumption(f"The cluster is assumed to have {series(assumed)}. {GIVE_NODES}")] if assumed else []
+    line = f"The cluster is assumed to have {series(assumed)}. {GIVE_NODES}" if assumed else ""
+    lines = [SpecificAssumption(line, ShortForm(f"{' '.join(words)} (--nodes FILE)"))] if line else []
     topology = with_unlimited_capacity(topology, manifests, keep=sizes)
     return attrs.evolve(inputs, applied=applied, topology=topology, assumed=(*lines, *inputs.assumed))
 
@@ -233,13 +243,12 @@ def _with_storage(inputs: Inputs, release: Release) -> Inputs:
         inputs = attrs.evolve(inputs, invented=(*inputs.invented, *limits_of_claims(manifests, missing, ())))
         claims = (*manifests.persistent_volume_claims, *Invented(claims=missing).shared_claims)
         manifests = attrs.evolve(manifests, persistent_volume_claims=claims)
-        names = listed(map(str, missing))
-        lines.append(
-            f"These volumes are in no manifest, and are assumed to be mountable on any number of nodes: {names}."
-        )
+        names = tuple(map(str, missing))
+        line = "These volumes are in no manifest, and are assumed to be mountable on any number of nodes"
+        lines.append(SpecificAssumption(f"{line}: {listed(names)}.", ShortForm("shared storage for {names}", names)))
     if classes := [name for each in workloads_of(manifests) for name in assumed_disks(each, manifests, topology)]:
-        lines.append(_unknown_classes(classes))
-    assumed = (*map(SpecificAssumption, lines), *inputs.assumed)
+        lines.append(SpecificAssumption(_unknown_classes(classes), ShortForm("network disks")))
+    assumed = (*lines, *inputs.assumed)
     return attrs.evolve(inputs, applied=(manifests, *inputs.applied[1:]), topology=topology, assumed=assumed)
 
 
