@@ -59,6 +59,8 @@ def application(namespace):
         (release(targetNamespace="shop"), "shop"),
         (release(values={"namespaceOverride": "shop"}), "office shop"),
         (release(targetNamespace="${TEAM}"), "office shop other"),
+        (release(values={"searchNamespace": "ALL"}), "office"),
+        (release(values={"namespaceOverride": "${TEAM}"}), "office shop other"),
         (application("shop"), "shop"),
         (application(""), "office shop other"),
         (application("argocd"), "office shop other"),

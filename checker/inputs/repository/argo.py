@@ -149,7 +149,7 @@ class Argo:
         helm = source.part("helm")
         inline = [helm.part("valuesObject")] if helm.keys("valuesObject") else helm.embedded("values")
         options = [
-            f"--set{'-string' if each.value('forceString') else ''}={each.text('name')}="
+            f"--set{'-string' if each.value('forceString') or each.value('forcestring') else ''}={each.text('name')}="
             + _escaped(_filled(each.text("value"), application, source))
             for each in helm.items("parameters")
         ]

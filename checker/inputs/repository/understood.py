@@ -30,7 +30,7 @@ ARGO_SOURCE = _fields(
         """apiVersions ignoreMissingValueFiles kubeVersion namespace passCredentials releaseName skipCrds
         skipSchemaValidation skipTests valueFiles values valuesObject version""",
         fileParameters=_fields("name path"),
-        parameters=_fields("forceString name value"),
+        parameters=_fields("forceString forcestring name value"),  # as Argo CD Image Updater writes it
     ),
     kustomize=_fields(
         """apiVersions commonAnnotations commonAnnotationsEnvsubst commonLabels components forceCommonAnnotations

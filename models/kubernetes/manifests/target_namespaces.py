@@ -6,7 +6,8 @@ from clusterproof.models.kubernetes.api.operators import INSTALLERS
 from clusterproof.models.kubernetes.manifests.resources import Resource, leaves
 
 _NAMESPACE = re.compile(r"[a-z0-9-]+")
-"""Anything else is a placeholder, such as `${TEAM}` or `{{path.basename}}`."""
+_NO_NAMESPACE = ("", "ALL")
+"""Grafana's sidecars read from `ALL`. Any other odd value may be a placeholder, such as `${TEAM}` or `TEAM`."""
 _NAMES_A_NAMESPACE = re.compile(r"namespace(override|s)?$", re.IGNORECASE)
 _ARGO_CD = "argocd"
 
@@ -23,7 +24,7 @@ def target_namespaces(custom: Resource, namespace: str) -> frozenset[str]:
     for path, scalar, _ in leaves(custom.part("spec").node):
         is_reference = any(each.endswith("Ref") or each == "dependsOn" for each in path)
         if path and _NAMES_A_NAMESPACE.search(path[-1]) and isinstance(scalar.value, str) and not is_reference:
-            found.update(filter(None, [scalar.value]))
+            found |= {scalar.value}.difference(_NO_NAMESPACE)
     return frozenset(found) if all(map(_NAMESPACE.fullmatch, found)) else frozenset()
 
 

@@ -136,6 +136,18 @@ def test_what_a_sync_does_with_hooks_and_options():
     }
 
 
+@pytest.mark.slow
+@needs_helm
+@pytest.mark.parametrize(("is_forced", "expected"), [(True, "12"), (False, 12)])
+def test_an_image_updater_forces_a_string(is_forced, expected):
+    """An override file may spell forceString in lower case."""
+    override = f"helm: {{parameters: [{{name: tag, value: '12', forcestring: {is_forced}}}]}}"
+    files = {"shop/.argocd-source-a.yaml": override, "shop/templates/seen.yaml": PRINTS_VALUES}
+    found = read({**chart("shop"), **files, "a.yaml": argo("a", "shop")})
+
+    assert (seen(found)["tag"], found.omitted) == (expected, ())
+
+
 def test_the_last_source_wins():
     """An object of a later source replaces that of an earlier one, without a warning."""
     sources = [{"repoURL": URL, "path": path} for path in ("z", "b")]

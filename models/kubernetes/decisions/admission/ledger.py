@@ -143,7 +143,7 @@ CONTAINER = _fields(
         bindMountOptions=Gate.MOUNT,
         mountPropagation=_unless(Gate.MOUNT, "None"),
         recursiveReadOnly=_unless(Gate.MOUNT, "Disabled", "IfPossible"),
-        subPathExpr=Gate.CONTAINER,
+        subPathExpr=GateIf(Gate.CONTAINER, lambda value: "$(" in str(value)),  # only a variable can be missing
     ),
 )
 
