@@ -34,6 +34,7 @@ from clusterproof.models.kubernetes.api.omissions import Omission, Reason
 from clusterproof.models.kubernetes.manifests.errors import ManifestError
 from clusterproof.models.kubernetes.setup.workloads import workloads_of
 from clusterproof.paths import relative_path
+from clusterproof.wording import listed
 
 POSTPONED = (Reason.REMOTE, Reason.NO_PROGRAM)
 """Nothing is wrong with such a part: the workflow has --fetch, and its action installs helm and kustomize."""
@@ -217,7 +218,10 @@ def _worded(problem: str, entry: Entry) -> str:
     if entry.source.kind != CHART:
         return problem
     has_values = entry.source.values or entry.source.inline_values or entry.source.assignments
-    return f"with {'these' if has_values else 'its default'} values: {problem}"
+    if has_values:
+        return f"with these values: {problem}"
+    unused = f" (without {listed(entry.possible_values, 3)})" if entry.possible_values else ""
+    return f"with its default values{unused}: {problem}"
 
 
 def _without_false_doubts(trial: Trial, folder: Path) -> Proposal:

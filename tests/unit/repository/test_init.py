@@ -333,3 +333,13 @@ def test_values_that_fit_several_charts_must_name_one():
     files = {**chart("shop"), **chart("blog", "blog"), "budget/values.yaml": values, "config/blog-values.yaml": values}
 
     assert [each.get("values") for each in written(files)["sources"]] == [["config/blog-values.yaml"], None]
+
+
+@pytest.mark.slow
+@needs_helm
+@pytest.mark.parametrize(("file", "is_named"), [("shop/public-values/uat.yaml", True), ("shop/files/a.yaml", False)])
+def test_a_chart_that_needs_values_names_those_in_its_folders(file, is_named):
+    """The error names the files that the user can list under `values`."""
+    write({**chart("shop"), "shop/values.yaml": "", file: "web: {replicas: 2}"})
+
+    assert (file in run_command("init").said) == is_named

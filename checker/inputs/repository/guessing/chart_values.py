@@ -21,6 +21,7 @@ from clusterproof.paths import relative_path
 FIXED_VALUES = "fixed-values.yaml"
 """The file that `--write-fixes` writes for a chart. It is no sign that the chart has other values."""
 
+_READ_BY_HELM = ("charts", "crds", "templates", "values.yaml")
 _TOP_KEY = re.compile(r"^([\w-]+):", re.MULTILINE)
 _DEPENDENCY = re.compile(r"^[ -]+(?:name|alias): *[\"']?([\w-]+)", re.MULTILINE)
 
@@ -58,6 +59,13 @@ class ChartValues:
         """The values files in a chart that are named after the chosen environment."""
         chosen = self.environments.chosen_in(chart)
         return [file for alternative, file in values_of(chart).items() if alternative.name == chosen]
+
+    def inside(self, chart: Path) -> list[Path]:
+        """The further files in a chart that are called values or named after a stage, the most likely first."""
+        names = {each: each.relative_to(chart).as_posix() for each in self.files if chart in each.parents}
+        further = (each for each, name in names.items() if name.partition("/")[0] not in _READ_BY_HELM)
+        found = (each for each in further if "values" in names[each] or stage_of(names[each]))
+        return sorted(found, key=lambda each: self.distance(names[each]))
 
     def supplier(self, chart: Path) -> Supplier | None:
         """The recipe that gives a chart values, else a file beside the chart that looks like its values."""

@@ -54,6 +54,8 @@ class Entry:
     """What the user has to finish or confirm."""
     recipe: Recipe | None = None
     """The repository's own line that deploys it."""
+    possible_values: Sequence[str] = ()
+    """The files inside a chart that look like values for it."""
     is_question: bool = False
     """Whether only the user can tell that it is deployed."""
 
@@ -293,7 +295,8 @@ class _Proposer:
         unfinished: dict[str, Any] = {}
         if UNKNOWN_VALUES in files:  # with `set` alone, a drill would not say that the values are the defaults
             unfinished = {key: fields.pop(key) for key in ("values", "set") if key in fields}
-        return Entry(fields=fields, unfinished=unfinished, recipe=recipe, to_do=_values_to_do(supplier, own, files))
+        to_do, inside = _values_to_do(supplier, own, files), [*map(self._relative, values.inside(chart))]
+        return Entry(fields=fields, unfinished=unfinished, recipe=recipe, to_do=to_do, possible_values=inside)
 
     def _commands(self) -> Iterator[Entry]:
         """An entry for each file of another tool. Of the commands, only the most likely complete one is switched on."""
