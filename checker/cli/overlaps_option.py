@@ -10,6 +10,7 @@ from pathlib import Path
 import attrs
 
 from clusterproof.checker.drill.simulate.parallel import Runner
+from clusterproof.checker.inputs.targets.command_lines import command_of
 from clusterproof.checker.inputs.targets.omissions import unread_count
 from clusterproof.checker.inputs.targets.request import Request
 from clusterproof.checker.overlaps.report.files import write_traces
@@ -23,7 +24,6 @@ from clusterproof.checker.reports.files.evidence_files import Evidence
 from clusterproof.checker.reports.report_files import Report
 from clusterproof.checker.reports.terminal.layout import Terminal
 from clusterproof.checker.reports.terminal.progress import ProgressLine
-from clusterproof.checker.reports.words import command_of
 from clusterproof.checker.running.one_search import OneSearch
 
 

@@ -20,10 +20,10 @@ from clusterproof.checker.inputs.clusters.events.catalogue import BY_NAME
 from clusterproof.checker.inputs.targets.errors import UsageError
 from clusterproof.checker.inputs.targets.request import STORAGE_CLASSES, DrillChoice, Request, is_number
 from clusterproof.checker.inputs.targets.resolving import expanded
+from clusterproof.checker.inputs.targets.shared_traces import as_file, embedding_warning, with_relative_paths
 from clusterproof.checker.mistakes.wording import some_names
 from clusterproof.checker.render.escape import printable
 from clusterproof.checker.render.itf import TraceFileError, write_trace
-from clusterproof.checker.reports.files.shared_traces import as_file, embedding_warning, with_relative_paths
 from clusterproof.checker.results.trace import DRILL, Trace
 from clusterproof.checker.search.replay.building import build_run, shown_steps
 from clusterproof.checker.search.replay.replay import ReplayError, require_same_states, step_text, steps_named

@@ -17,6 +17,7 @@ from clusterproof.checker.drill.names import drill_names
 from clusterproof.checker.inputs.repository.workspace import Settings
 from clusterproof.checker.inputs.targets.check_file import read_check_file
 from clusterproof.checker.inputs.targets.check_file_keys import OWN_FILES
+from clusterproof.checker.inputs.targets.command_lines import command_of
 from clusterproof.checker.inputs.targets.division import with_only_properties
 from clusterproof.checker.inputs.targets.request import DrillChoice, Request
 from clusterproof.checker.inputs.targets.resolving import expanded
@@ -41,7 +42,7 @@ from clusterproof.checker.reports.files.evidence_files import Evidence, write_fl
 from clusterproof.checker.reports.terminal.layout import Terminal
 from clusterproof.checker.reports.terminal.progress import ProgressLine
 from clusterproof.checker.reports.terminal.subject_names import short_names_of
-from clusterproof.checker.reports.words import command_of, from_here
+from clusterproof.checker.reports.words import from_here
 from clusterproof.checker.results.mistake import Consequence
 from clusterproof.checker.results.result import CheckResult, PropertyKey, PropertyResult
 from clusterproof.checker.results.trace import Trace

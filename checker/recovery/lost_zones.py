@@ -4,6 +4,7 @@ from __future__ import annotations
 
 from collections.abc import Iterator
 
+from clusterproof.assumption_kinds import DetailLine
 from clusterproof.checker.inputs.clusters.whole import WholeCluster
 from clusterproof.checker.inputs.targets.errors import UsageError
 from clusterproof.checker.inputs.targets.request import Request
@@ -50,7 +51,7 @@ def waiting_lines(plan: EventPlan, without_pods: set[str]) -> Iterator[str]:
     by_excuse = grouped(found)
     for excuse in (each for each in dict.fromkeys([*ZONE_REASONS, *Excuse]) if each in by_excuse):
         names = some_of(sorted({*by_excuse[excuse]}), MAX_NAMES)
-        yield f"{names} may wait until a lost zone returns, because {reason_for_a_zone(excuse)}."
+        yield DetailLine(f"{names} may wait until a lost zone returns, because {reason_for_a_zone(excuse)}.")
 
 
 def _waiting_in(group: WorkloadGroup, whole: WholeCluster) -> Iterator[tuple[Excuse, str]]:

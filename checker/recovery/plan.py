@@ -13,6 +13,7 @@ from clusterproof.checker.inputs.clusters.inputs import Inputs
 from clusterproof.checker.inputs.clusters.subjects import subject_in
 from clusterproof.checker.inputs.clusters.whole import WholeCluster
 from clusterproof.checker.inputs.targets.request import DUMP, NEW_NODES, PLACEMENT, Request
+from clusterproof.checker.inputs.targets.shared_traces import with_relative_paths
 from clusterproof.checker.inputs.targets.subject import Preparation, Subject
 from clusterproof.checker.recovery.additions import Additions
 from clusterproof.checker.recovery.capacity.losses import CountedEvent
@@ -20,7 +21,6 @@ from clusterproof.checker.recovery.deferred import Deferred
 from clusterproof.checker.recovery.questions import Question, with_questions
 from clusterproof.checker.recovery.room.settling import Room
 from clusterproof.checker.recovery.simplifications import Simplification
-from clusterproof.checker.reports.files.shared_traces import with_relative_paths
 from clusterproof.checker.results.account import Entry
 from clusterproof.checker.results.contradiction import Contradiction
 from clusterproof.checker.results.stop_reason import StopReason

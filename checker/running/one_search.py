@@ -13,8 +13,8 @@ from clusterproof.checker.explore import ScopeChoice, explore_scopes
 from clusterproof.checker.explore.focus import Focus
 from clusterproof.checker.explore.profiles import profile_named
 from clusterproof.checker.inputs.targets.request import Request
+from clusterproof.checker.inputs.targets.shared_traces import with_origin
 from clusterproof.checker.inputs.targets.subject import SHARE_OF_SECONDS, Preparation, Subject
-from clusterproof.checker.reports.files.shared_traces import with_origin
 from clusterproof.checker.results.result import CheckResult
 from clusterproof.checker.running.one_check import decided, play_first, with_first_runs
 from clusterproof.checker.running.unexplored import unexplored

@@ -14,11 +14,11 @@ from clusterproof.checker.inputs.targets.manifest_changes import changes_since
 from clusterproof.checker.inputs.targets.named_sources import NamedSources
 from clusterproof.checker.inputs.targets.request import Request, paths_in, with_paths
 from clusterproof.checker.inputs.targets.resolving import is_python, python_refusal, resolve, with_startup
+from clusterproof.checker.inputs.targets.shared_traces import WITHOUT_TEXTS
 from clusterproof.checker.inputs.targets.startup import WHEN_READY
 from clusterproof.checker.inputs.targets.subject import Preparation, Subject
 from clusterproof.checker.render.itf import TraceFileError
 from clusterproof.checker.render.phrases import RUN_KIND
-from clusterproof.checker.reports.files.shared_traces import WITHOUT_TEXTS
 from clusterproof.checker.reports.words import from_here
 from clusterproof.checker.results.trace import DRILL, ERROR_KIND, Trace, Why
 from clusterproof.checker.search.replay.building import RUN, as_run, build_trace

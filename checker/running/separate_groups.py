@@ -12,9 +12,9 @@ from clusterproof.checker import work_clock
 from clusterproof.checker.check.complete import with_audit
 from clusterproof.checker.check.selection import report_refuted
 from clusterproof.checker.inputs.targets.division import with_only_properties
+from clusterproof.checker.inputs.targets.shared_traces import with_origin, with_relative_paths
 from clusterproof.checker.inputs.targets.subject import Group, Preparation, Subject
 from clusterproof.checker.interrupts import deferred_interrupts, was_interrupted
-from clusterproof.checker.reports.files.shared_traces import with_origin, with_relative_paths
 from clusterproof.checker.reports.terminal.progress import ProgressLine
 from clusterproof.checker.results.reductions import Reduction
 from clusterproof.checker.results.result import CheckResult

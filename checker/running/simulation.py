@@ -12,8 +12,8 @@ from clusterproof.checker import work_clock
 from clusterproof.checker.check.obligations import Obligations
 from clusterproof.checker.check.selection import with_traces
 from clusterproof.checker.inputs.targets.request import Request
+from clusterproof.checker.inputs.targets.shared_traces import trace_with_request
 from clusterproof.checker.inputs.targets.subject import Subject
-from clusterproof.checker.reports.files.shared_traces import trace_with_request
 from clusterproof.checker.results.coverage import Coverage
 from clusterproof.checker.results.result import CheckResult, Exploration, PropertyKey, PropertyResult
 from clusterproof.checker.results.stop_reason import StopReason

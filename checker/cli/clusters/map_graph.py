@@ -13,12 +13,12 @@ from clusterproof.checker.drill.planning import planned_drill
 from clusterproof.checker.drill.report.coverage import gaps_of
 from clusterproof.checker.drill.report.service_map import service_map
 from clusterproof.checker.drill.simulate.parallel import Runner
+from clusterproof.checker.inputs.targets.command_lines import command_of
 from clusterproof.checker.inputs.targets.errors import UsageError
 from clusterproof.checker.inputs.targets.request import DrillChoice, Request
 from clusterproof.checker.inputs.targets.resolving import expanded
 from clusterproof.checker.render.maps.dot import map_graph
 from clusterproof.checker.reports.terminal.progress import ProgressLine
-from clusterproof.checker.reports.words import command_of
 from clusterproof.checker.search.processes.tasks import cores
 
 ONLY_FOR_STATES = ("fault", "property", "timing", "start", "bound")

@@ -10,13 +10,13 @@ import argparse
 import sys
 from pathlib import Path
 
+from clusterproof.checker.inputs.targets.command_lines import file_command
 from clusterproof.checker.inputs.targets.errors import UsageError
 from clusterproof.checker.render.escape import printable
 from clusterproof.checker.render.itf import read_trace
 from clusterproof.checker.render.phrases import RUN_KIND
 from clusterproof.checker.render.text import trace_text
 from clusterproof.checker.reports.terminal.layout import Terminal
-from clusterproof.checker.reports.words import file_command
 from clusterproof.checker.results.trace import DRILL, ERROR_KIND
 from clusterproof.checker.running.reexecution import Consent, Reexecuted, execute_again, request_of
 from clusterproof.checker.search.replay.pinned import remaining_flaw

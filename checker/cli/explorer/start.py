@@ -13,6 +13,7 @@ from clusterproof.checker.cli.arguments import request_of
 from clusterproof.checker.cli.clusters.instants import read_one_trace, trace_at
 from clusterproof.checker.cli.explorer.visits import Choices, Visits
 from clusterproof.checker.inputs.targets.builtins import DEFAULT, built_in_request
+from clusterproof.checker.inputs.targets.command_lines import command_of, file_command
 from clusterproof.checker.inputs.targets.errors import UsageError
 from clusterproof.checker.inputs.targets.ranges import refuse_ranges
 from clusterproof.checker.inputs.targets.request import ActionChoice, FaultChoice, Request
@@ -20,7 +21,6 @@ from clusterproof.checker.inputs.targets.resolving import expanded, is_cluster, 
 from clusterproof.checker.inputs.targets.subject import Preparation, Subject
 from clusterproof.checker.reports.conclusion.unread import warn_of_unread
 from clusterproof.checker.reports.terminal.progress import ProgressLine
-from clusterproof.checker.reports.words import command_of, file_command
 from clusterproof.checker.running.reexecution import Consent, Reexecuted, execute_again
 from clusterproof.checker.search.replay.replay import ReplayError, clock_steps
 from clusterproof.checker.search.replay.whole_run import Run, run_of

@@ -16,6 +16,7 @@ from clusterproof.checker.drill.report.table import harmful
 from clusterproof.checker.drill.report.words import outage_text, short_names
 from clusterproof.checker.drill.result import DrillResult
 from clusterproof.checker.inputs.clusters.events.catalogue import Event
+from clusterproof.checker.inputs.targets.command_lines import command_of
 from clusterproof.checker.inputs.targets.request import Request
 from clusterproof.checker.mistakes.wording import MAX_NAMES, some_names
 from clusterproof.checker.render.html.document import Card, Cell, Document, Frame, Snippet, Story, Table
@@ -25,7 +26,6 @@ from clusterproof.checker.reports.conclusion.acceptance import accepted_lines
 from clusterproof.checker.reports.diagnostics import diagnostic
 from clusterproof.checker.reports.diagnostics.change_diffs import snippet_of
 from clusterproof.checker.reports.files.cluster_run import picture_state
-from clusterproof.checker.reports.words import command_of
 
 _COLOURS: Mapping[Level, Colour] = {
     "ok": "good",

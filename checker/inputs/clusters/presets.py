@@ -11,7 +11,7 @@ from itertools import count
 
 import attrs
 
-from clusterproof.assumption_kinds import ShortForm, SpecificAssumption
+from clusterproof.assumption_kinds import DetailLine, ShortForm, SpecificAssumption
 from clusterproof.checker.inputs.clusters.assumed_capacity import (
     with_autoscaled_replicas,
     with_capacity,
@@ -157,24 +157,24 @@ def _with_nodes(inputs: Inputs, request: Request) -> Inputs:
         topology = min(_candidates(inputs, request, manifests), key=lambda each: _missing_workers(each, manifests))
         if any(wanted_labels(manifests)):
             assumed.append("the node labels that pods need")
-            words.append("with the needed labels")
+            words.append("the needed node labels")
         if "workers" not in request.settings and request.is_on(SPARE_WORKERS, default=True):
             topology = _with_spares(topology)
             assumed.append("enough nodes to lose one in each zone and node pool")
-            words.insert(0, "spare")
+            words[0] = f"spare {words[0]}"
         zones = {node.labels[ZONE] for node in topology.nodes if ZONE in node.labels}
         if zones and "zones" not in request.settings:
             assumed.insert(0, counted(len(zones), "zone"))
-            words.append(f"in {counted(len(zones), 'zone')}")
+            words.append(counted(len(zones), "zone"))
         if len({node.labels[REGION] for node in topology.nodes if REGION in node.labels}) == 1:
             assumed.insert(0, f"one region ({REGION})")
-            words.append(f"in one {REGION}")
+            words.insert(1, f"one {REGION}")
         usual = usual_labels(inputs.topology, topology if request.release >= Release.V0_8 else inputs.topology)
         shunned = set(shunned_labels(topology, manifests)) - usual
         inputs = attrs.evolve(inputs, invented=(*inputs.invented, *limits_of_labels(manifests, topology, shunned)))
         applied = tuple(without_labels(each, shunned) for each in applied)
     line = f"The cluster is assumed to have {series(assumed)}. {GIVE_NODES}" if assumed else ""
-    lines = [SpecificAssumption(line, ShortForm(f"{' '.join(words)} (--nodes FILE)"))] if line else []
+    lines = [SpecificAssumption(line, ShortForm("{names} (--nodes FILE)", tuple(words)))] if line else []
     topology = with_unlimited_capacity(topology, manifests, keep=sizes)
     return attrs.evolve(inputs, applied=applied, topology=topology, assumed=(*lines, *inputs.assumed))
 
@@ -243,9 +243,8 @@ def _with_storage(inputs: Inputs, release: Release) -> Inputs:
         inputs = attrs.evolve(inputs, invented=(*inputs.invented, *limits_of_claims(manifests, missing, ())))
         claims = (*manifests.persistent_volume_claims, *Invented(claims=missing).shared_claims)
         manifests = attrs.evolve(manifests, persistent_volume_claims=claims)
-        names = tuple(map(str, missing))
         line = "These volumes are in no manifest, and are assumed to be mountable on any number of nodes"
-        lines.append(SpecificAssumption(f"{line}: {listed(names)}.", ShortForm("shared storage for {names}", names)))
+        lines.append(DetailLine(f"{line}: {listed(map(str, missing))}."))
     if classes := [name for each in workloads_of(manifests) for name in assumed_disks(each, manifests, topology)]:
         lines.append(SpecificAssumption(_unknown_classes(classes), ShortForm("network disks")))
     assumed = (*lines, *inputs.assumed)

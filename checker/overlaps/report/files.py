@@ -9,12 +9,12 @@ from typing import Any
 import attrs
 
 from clusterproof.checker.drill.model.outcome import FOREVER
+from clusterproof.checker.inputs.targets.shared_traces import with_relative_paths
 from clusterproof.checker.overlaps.pairs import SHOWN_AS
 from clusterproof.checker.overlaps.report import words
 from clusterproof.checker.overlaps.result import Finding
 from clusterproof.checker.overlaps.run import OverlapResult
 from clusterproof.checker.reports.files.evidence_files import Evidence, write_evidence
-from clusterproof.checker.reports.files.shared_traces import with_relative_paths
 from clusterproof.checker.results.trace import Trace
 
 _RACE = "A race: each event alone is harmless, and both together do harm only in some orders of the steps."

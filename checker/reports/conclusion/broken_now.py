@@ -43,6 +43,11 @@ def with_broken_now(answered: Answered, found: Sequence[Contradiction], accepted
     return answer
 
 
+def is_unresolved(found: Contradiction, answer: Answer, accepted: Sequence[Accepted]) -> bool:
+    """Whether something that is broken now concerns an answer, and the user does not accept it."""
+    return found.concerns(answer.about, answer.after) and not _entry_for(found.codes, found.about, answer, accepted)
+
+
 def _entry_for(codes: Sequence[str], about: str, answer: Answer, accepted: Sequence[Accepted]) -> Accepted | None:
     today = date.today()  # noqa: DTZ011  (the user's local date)
     warnings = [Answer(name=code, state="warning", objects=(about, answer.about)) for code in codes]

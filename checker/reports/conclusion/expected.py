@@ -51,6 +51,7 @@ class JudgedResult:
     """With accepted and known findings marked."""
     earlier: EarlierFindings
     mistakes: Sequence[JudgedMistake] = ()
+    accepted: Sequence[Accepted] = ()
 
     @cached_property
     def answers(self) -> list[Answer]:
@@ -116,7 +117,9 @@ class ExpectedFindings:
         marked = evolve(self, earlier=earlier).marked(answers)
         answered = [Answered(answer, each.result) for answer, each in zip(marked, found, strict=True)]
         mistakes = judged_mistakes(subject.mistakes or (), self.accepted, self.mistakes, is_validated=self.is_validated)
-        return JudgedResult(result=result, answered=answered, earlier=earlier, mistakes=mistakes)
+        return JudgedResult(
+            result=result, answered=answered, earlier=earlier, mistakes=mistakes, accepted=self.accepted
+        )
 
     def changes(self, answers: Sequence[Answer], *, complete: bool = True) -> Summary | None:
         """The changes since the baseline; None without one. complete: see `baseline.differences`."""

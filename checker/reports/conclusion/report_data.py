@@ -11,6 +11,7 @@ from attrs import evolve
 
 from clusterproof.assumption_kinds import BudgetAssumption, UnmodelledObject
 from clusterproof.checker.check.summary import SpeedWarning
+from clusterproof.checker.inputs.targets.command_lines import command_of, file_command
 from clusterproof.checker.inputs.targets.request import Request
 from clusterproof.checker.inputs.targets.subject import Subject
 from clusterproof.checker.reports.conclusion.answers import Answer
@@ -23,7 +24,7 @@ from clusterproof.checker.reports.diagnostics.findings import repeated_traces
 from clusterproof.checker.reports.files.evidence_files import Evidence, distinct_traces, trace_names
 from clusterproof.checker.reports.terminal.capacity import capacity_sentence
 from clusterproof.checker.reports.terminal.layout import Terminal
-from clusterproof.checker.reports.words import WITHOUT_RECOVERY, command_of, file_command
+from clusterproof.checker.reports.words import WITHOUT_RECOVERY
 from clusterproof.checker.results.cell import MAY_WAIT, NOT_ASKED, SIMULATED, WORKER_LOST
 from clusterproof.checker.results.reasons import joined_reasons
 from clusterproof.checker.results.result import CheckResult

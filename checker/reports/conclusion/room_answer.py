@@ -11,12 +11,9 @@ from typing import Any
 
 import attrs
 
-from clusterproof.checker.inputs.targets.request import DUMP, PLACEMENT
-from clusterproof.checker.render.focus import is_event
-from clusterproof.checker.render.shortages.text import pool_text, resource_name
 from clusterproof.checker.reports.conclusion.report_data import ReportData
 from clusterproof.checker.reports.conclusion.unread import errors_of
-from clusterproof.checker.reports.diagnostics.findings import Finding, findings
+from clusterproof.checker.reports.diagnostics.findings import findings
 from clusterproof.checker.results.cell import MAY_WAIT, NOT_ASKED, UNCHANGED, WORKER_LOST, ZONE_LOST, EventCell
 from clusterproof.checker.results.property_names import CONVERGE
 from clusterproof.checker.results.trace import Trace
@@ -72,16 +69,22 @@ def _is_partial(outcome: ReportData) -> bool:
 
 
 def _answer(outcome: ReportData, cells: Sequence[EventCell]) -> tuple[CanLose, str]:
-    if counted_loss := _refuted_by_a_sum(outcome):
-        return CanLose.NO, f"it is not safe to lose {counted_loss}, because its pods do not fit on the other nodes"
+    sums = (
+        e.object_name for e in outcome.result.properties if e.verdict is Verdict.REFUTED and e.code == "unschedulable"
+    )
+    if node := next((each for each in sums if each.startswith("Node/")), ""):  # its shortage has no trace
+        return CanLose.NO, f"it is not safe to lose {node}, because its pods do not fit on the other nodes"
     if not outcome.result.cells and any(each.event == WORKER_LOST for each in outcome.subject.capacity):
         return CanLose.UNKNOWN, "the check ended early, so only the capacity is known, and not whether pods come back"
-    if not cells and not any(each.traces[0].shortage for each in _failures(outcome)):
-        return CanLose.NOT_ASKED, _without_the_question(outcome)
-    broken, refuted = _broken_now(outcome), {cell for e in _failures(outcome) for one in e.traces for cell in one.cells}
+    failures = _failures(outcome)
+    if not cells and not any(each.shortage for each in failures):
+        if any(each.event == WORKER_LOST for each in outcome.result.cells):
+            return CanLose.NOT_ASKED, "the loss of a worker was not checked, because no workload has to run again"
+        return CanLose.NOT_ASKED, f"the loss of a worker was not checked. To check it, add --event {WORKER_LOST}"
+    broken, refuted = _broken_now(outcome), {cell for each in failures for cell in each.cells}
     cells = [each for each in cells if each.workload not in broken or each.key in refuted]
-    if any(each.verdict is Verdict.REFUTED for each in cells) or _failures(outcome):
-        return CanLose.NO, _refusal(outcome)
+    if any(each.verdict is Verdict.REFUTED for each in cells) or failures:
+        return CanLose.NO, _refusal(outcome, failures)
     if alone := _input_limit(outcome, LimitKind.ONLY_NODE):
         return CanLose.NO, alone
     if doubt := _doubt(outcome, cells):
@@ -96,12 +99,6 @@ def _answer(outcome: ReportData, cells: Sequence[EventCell]) -> tuple[CanLose, s
 
 def _input_limit(outcome: ReportData, kind: LimitKind) -> str:
     return next((each.as_clause() for each in outcome.subject.input_limits if each.kind is kind), "")
-
-
-def _refuted_by_a_sum(outcome: ReportData) -> str:
-    """The node whose shortage has no trace; empty if there is none."""
-    found = (one for one in outcome.result.properties if one.verdict is Verdict.REFUTED)
-    return next((e.object_name for e in found if e.code == "unschedulable" and e.object_name.startswith("Node/")), "")
 
 
 def _broken_now(outcome: ReportData) -> list[str]:
@@ -124,18 +121,8 @@ def _any_worker(outcome: ReportData) -> str:
     return "your only worker" if _workers(outcome) == 1 else f"any one of {counted(_workers(outcome), 'worker')}"
 
 
-def _a_worker(outcome: ReportData) -> str:
-    return _any_worker(outcome) if _workers(outcome) == 1 else f"one of {counted(_workers(outcome), 'worker')}"
-
-
 def _names(workloads: Sequence[str]) -> str:
     return some_of(dict.fromkeys(workloads), MAX_NAMES)
-
-
-def _without_the_question(outcome: ReportData) -> str:
-    if any(each.event == WORKER_LOST for each in outcome.result.cells):
-        return "the loss of a worker was not checked, because no workload has to run again"
-    return f"the loss of a worker was not checked. To check it, add --event {WORKER_LOST}"
 
 
 # ---------------------------------------------------------------- no
@@ -146,70 +133,21 @@ def _is_about_the_loss(trace: Trace) -> bool:
     return any(event == WORKER_LOST for _, event in trace.cells) or set(trace.events) <= {WORKER_LOST}
 
 
-def _failures(outcome: ReportData) -> list[Finding]:
-    """The findings that speak against the loss of a worker, accepted or not. What is broken already does not."""
+def _failures(outcome: ReportData) -> list[Trace]:
+    """The counterexamples that speak against the loss of a worker, accepted or not. What is broken already does not."""
     refuted, broken = (one for one in outcome.result.properties if one.verdict is Verdict.REFUTED), _broken_now(outcome)
-
-    def counts(trace: Trace) -> bool:
-        is_old = not trace.events and trace.object_name in broken
-        return _is_about_the_loss(trace) and not is_old
-
-    own = (attrs.evolve(one, traces=tuple(filter(counts, one.traces))) for one in refuted)
-    return findings(one for one in own if one.traces)
+    traces = (each for one in refuted for each in one.traces if _is_about_the_loss(each))
+    return [each for each in traces if each.events or each.object_name not in broken]
 
 
-def _refusal(outcome: ReportData) -> str:
-    found, request = _failures(outcome), outcome.asked
-    shortages = [each for each in found if each.traces[0].shortage]
-    if shortages:
-        words = _shortage_words(max(shortages, key=_needs_nodes))
-    else:
-        words = f"it is not safe to lose {_a_worker(outcome)}"
-    if request.faults or request.actions:
+def _refusal(outcome: ReportData, failures: Sequence[Trace]) -> str:
+    """The diagnostics have the causes and the fixes."""
+    workers = _workers(outcome)
+    words = "it is not safe to lose " + ("your only worker" if workers == 1 else f"one of {workers:,} workers")
+    if outcome.asked.faults or outcome.asked.actions:
         words = f"with the faults and actions that you have named, {words}"
     new = (trace for one in outcome.judgement.unexpected for trace in one.traces)
-    return words if any(map(_is_about_the_loss, new)) or not found else f"{words} (accepted or known)"
-
-
-def _needs_nodes(finding: Finding) -> bool:
-    return any(each.shortage and each.shortage.like for each in finding.traces)
-
-
-def _shortage_words(finding: Finding) -> str:
-    trace = finding.traces[0]
-    shortage = trace.shortage
-    assert shortage is not None
-    pods = counted(len(shortage.waiting), "pod")
-    # From any placement but that of a dump, the run is one of those that the scheduler may choose.
-    is_present = trace.run.get("request", {}).get("settings", {}).get(PLACEMENT) == DUMP
-    is_present &= sum(map(is_event, trace.steps)) <= 1  # an earlier drain has moved the pods
-    if not trace.events:
-        lack = f"even before a worker is lost, {pods} {'will' if is_present else 'may'} not fit on any node"
-        return f"{lack}. {_remedy(trace, pool_text(shortage))}"
-    lack = f"{'leaves' if is_present else 'can leave'} {pods} without a node"
-    if shortage.pool and set(shortage.struck) <= set(shortage.pool_nodes):
-        return f"losing a worker of the pool {shortage.pool} {lack}. {_remedy(trace, 'the pool')}"
-    return f"losing a worker {lack}. {_remedy(trace, pool_text(shortage))}"
-
-
-def _remedy(trace: Trace, pool: str) -> str:
-    """The nodes that a shortage needs. Their number is only a lower bound, unless a trial has confirmed it."""
-    from clusterproof.models.kubernetes.explain.catalogue.more_nodes import added_nodes  # loads the model
-
-    shortage, trial = trace.shortage, trace.why.trial if trace.why else None
-    assert shortage is not None
-    if not shortage.like:
-        resources = series(map(resource_name, shortage.resources), "or")
-        return f"No node that {shortage.waiting[0].workload} may use has enough {resources} left"
-    tried = {e.like: e.number for e in added_nodes(trial.changes if trial else ()) if e.like in shortage.pool_nodes}
-    numbers = tried or {shortage.like: shortage.at_least}
-    more = series(_more_nodes(number, like) for like, number in numbers.items())
-    is_enough = bool(tried) and trial is not None and trial.effect is Effect.PROVED
-    return f"{capitalized(pool)} needs {'' if is_enough else 'at least '}{more}"
-
-
-def _more_nodes(number: int, like: str) -> str:
-    return f"one more node like {like}" if number == 1 else f"{number} more nodes like {like}"
+    return words if any(map(_is_about_the_loss, new)) or not failures else f"{words} (accepted or known)"
 
 
 # ---------------------------------------------------------------- unknown

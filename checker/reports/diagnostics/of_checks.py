@@ -7,6 +7,7 @@ from collections.abc import Iterator, Mapping
 from clusterproof.checker.render.fixes import FIX
 from clusterproof.checker.render.short_names import Verbatim
 from clusterproof.checker.reports.conclusion.answers import Answer, is_expected
+from clusterproof.checker.reports.conclusion.broken_now import is_unresolved
 from clusterproof.checker.reports.conclusion.gaps import Gap
 from clusterproof.checker.reports.conclusion.mistakes import JudgedMistake
 from clusterproof.checker.reports.conclusion.reason import Reason
@@ -68,13 +69,13 @@ def _of_gap(gap: Gap) -> Diagnostic:
 
 def _broken_now(outcome: ReportData) -> Iterator[Diagnostic]:
     """What a dump shows is an error if an answer that it concerns fails. A counterexample has its own diagnostic."""
-    untraced = [each for each in outcome.answers if not (each.story and each.fails)]
     needs_fix = True
     for one in sorted(outcome.subject.contradictions, key=lambda each: each.verdict is not Verdict.REFUTED):
-        own = [each for each in untraced if one.concerns(each.about, each.after)]
-        level = Level.NOTE if any(each.is_excused or is_expected(each) for each in own) else Level.WARNING
-        level = Level.ERROR if any(each.fails for each in own) else level
-        details = []
+        concerned = [each for each in outcome.answers if one.concerns(each.about, each.after)]
+        own = [each for each in concerned if is_unresolved(one, each, outcome.judgement.accepted)]
+        level, details = Level.NOTE if concerned and not own else Level.WARNING, []
+        if any(each.fails and not each.story for each in own):
+            level = Level.ERROR
         if level is Level.ERROR and needs_fix:
             needs_fix, option = False, f"--accept={one.about.rpartition('/')[2]}:{one.codes[0]}"
             details = [(FIX, f"Resolve what is broken now. To judge only the rest, accept each, as with {option}.")]
@@ -82,7 +83,7 @@ def _broken_now(outcome: ReportData) -> Iterator[Diagnostic]:
 
 
 def _without_verdict(outcome: ReportData) -> Iterator[Diagnostic]:
-    """One diagnostic for each reason. A cell or a property with a new finding needs no word on its other parts."""
+    """One diagnostic for each reason. What has a new finding, or is broken now, needs no word on further doubts."""
 
     def subject(answer: Answer) -> tuple[str, str]:
         return (answer.about, answer.after) if answer.after else (answer.name, "")
@@ -92,6 +93,9 @@ def _without_verdict(outcome: ReportData) -> Iterator[Diagnostic]:
     for answer, one in outcome.judgement.answered:
         is_open = answer.counts_as in (Reason.UNDETERMINED, Reason.ALLOWED) and not one.broken_now
         is_told = subject(answer) in refuted or (refuted and parts_of(one.reason) == (FIRST_REFUTATION,))
+        is_told = is_told or any(
+            is_unresolved(e, answer, outcome.judgement.accepted) for e in outcome.subject.contradictions
+        )
         if one.verdict is Verdict.ERROR or (is_open and (one.code or not is_told)):
             found.append(((one.verdict, one.code, without_counts(one.reason)), answer))
     for (verdict, code, reason), own in grouped(found).items():

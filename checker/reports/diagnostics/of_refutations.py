@@ -75,10 +75,13 @@ def _of_flaw(finding: Finding, answers: Sequence[Answer], outcome: ReportData) -
     if len(codes) > 1:
         rows.append(("codes", [", ".join(codes)]))  # --accept needs them all
     for heading, changes in finding.fixes(MAX_CHANGES):
+        if heading != FIX:  # a diff without a heading would pass for a fix that works
+            rows.append((heading, changes))
+            continue
         shown = [with_diffs(each, outcome.subject.applied) for each in changes]
-        rows.append((heading, [str(text) for text, _ in shown] if heading == FIX else changes))
-        if heading == FIX:  # a diff without a heading would pass for a fix that works
-            diffs += (diff for _, own in shown for diff in own)
+        diffs += (diff for _, own in shown for diff in own)
+        is_placed = bool(diffs) and len(shown) == 1
+        rows.append((FIX, [SuggestedChange.of(text).text if is_placed else str(text) for text, _ in shown]))
     return Diagnostic(
         level=Level.ERROR,
         code=code or first.property_name,

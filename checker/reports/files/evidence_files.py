@@ -9,9 +9,9 @@ from pathlib import Path
 from attrs import Factory, evolve
 
 from clusterproof.checker.atomic_files import write_atomically
+from clusterproof.checker.inputs.targets.shared_traces import as_file, embedding_warning
 from clusterproof.checker.render.escape import file_stem, numbered
 from clusterproof.checker.reports.diagnostics.findings import repeated_traces
-from clusterproof.checker.reports.files.shared_traces import as_file, embedding_warning
 from clusterproof.checker.reports.terminal.output import not_written
 from clusterproof.checker.results.result import CheckResult
 from clusterproof.checker.results.trace import Trace

@@ -111,7 +111,7 @@ def check_document(outcome: ReportData) -> Document:
     headline, subtitle = _headline(outcome), ""
     if outcome.subject.is_cluster:
         diagnostics, told = check_diagnostics(outcome), [*refutation_diagnostics(outcome)]
-        headline, subtitle = first_line(outcome, diagnostics), " ".join(answer_sentences(outcome, has_table=True))
+        headline, subtitle = first_line(outcome, diagnostics), " ".join(answer_sentences(outcome, has_table=False))
         cards += (_diagnostic_card(each) for each in diagnostics if each not in told)
     return Document(
         title=f"clusterproof {outcome.command}: {outcome.subject.title}",

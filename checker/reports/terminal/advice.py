@@ -2,20 +2,18 @@
 
 from __future__ import annotations
 
-import shlex
 from collections.abc import Iterator
 from itertools import chain
 
 import attrs
 
-from clusterproof.checker.inputs.targets.request import ALL_EVENTS, DEFAULT_SECONDS, FaultChoice, Request
-from clusterproof.checker.inputs.targets.resolving import is_python
+from clusterproof.checker.inputs.targets.command_lines import command_of, file_command
+from clusterproof.checker.inputs.targets.request import DEFAULT_SECONDS, Request
 from clusterproof.checker.inputs.targets.subject import Subject
 from clusterproof.checker.render.escape import printable
 from clusterproof.checker.reports.conclusion.reason import Reason
 from clusterproof.checker.reports.conclusion.report_data import ReportData
 from clusterproof.checker.reports.terminal.dropped_symmetry import dropped_symmetry
-from clusterproof.checker.reports.words import MANAGED, command_of, file_command
 from clusterproof.checker.results.cell import ZONE_LOST
 from clusterproof.checker.results.reasons import Growth, parts_of
 from clusterproof.checker.results.result import NO_MACHINE_CODE
@@ -26,37 +24,20 @@ from clusterproof.wording import series
 
 MAX_COMMANDS = 4
 MORE_WORKERS = 4
-MORE_FAULTS = (
-    ("crash-node", "also check the loss of a node"),
-    ("reboot-node", "also check the reboot of a node"),
-    ("partition-node", "also check a node that loses its network"),
-    ("kill-process", "also check the crash of single processes"),
-)
 
 
 def next_steps(outcome: ReportData, limit: int = MAX_COMMANDS) -> list[tuple[str, str]]:
-    """Useful next commands, each with a reason. The one for events comes first, and takes no other's place."""
+    """Useful next commands, each with a reason."""
     steps = _after_exploring if outcome.command == "explore" else _steps
     others = dict(chain(with_more_workers(outcome), steps(outcome)))
     if not stopped_at_first(outcome):  # which the command line leaves out
         others.pop(outcome.command_line(), None)
-    return [*_with_events(outcome), *list(others.items())[:limit]]
+    return [*others.items()][:limit]
 
 
 def stopped_at_first(outcome: ReportData) -> bool:
     """Whether --stop-at-first has left a property open."""
     return any(FIRST_REFUTATION in parts_of(one.reason) for one in outcome.result.properties)
-
-
-def _with_events(outcome: ReportData) -> Iterator[tuple[str, str]]:
-    """The default faults replace no pod, so they leave the most common flaws untried."""
-    subject = outcome.subject
-    if subject.is_cluster and not subject.request.names_a_question and not outcome.asked.ranges:
-        with_events = attrs.evolve(outcome.asked, events=(ALL_EVENTS,))
-        goal = (
-            "prove recovery from" if outcome.command == "check" else "try random combinations of"
-        )  # each was simulated alone
-        yield command_of(with_events, outcome.command), f"{goal} rollouts, drains and lost nodes"
 
 
 def _after_exploring(outcome: ReportData) -> Iterator[tuple[str, str]]:
@@ -69,8 +50,6 @@ def _after_exploring(outcome: ReportData) -> Iterator[tuple[str, str]]:
             yield command_of(asked, "check"), "attempt a proof with an exhaustive search"
         if not subject.request.events:
             yield command_of(asked, "explore", "--show", "3"), "show three of the random runs"
-    if subject.is_cluster:
-        yield "clusterproof list", "list all properties, faults and actions"
 
 
 def _without_own_bounds(subject: Subject, asked: Request) -> dict[str, float | None]:
@@ -106,23 +85,6 @@ def with_more_workers(outcome: ReportData) -> Iterator[tuple[str, str]]:
     yield command_of(attrs.evolve(asked, settings=larger), outcome.command), f"assume {workers} worker nodes"
 
 
-def _with_a_drill(subject: Subject, asked: Request) -> Iterator[tuple[str, str]]:
-    """A drill of the same objects, if they include a Service. It takes only seconds."""
-    if subject.applied and subject.applied[0].services and not is_python(asked.target):
-        size = {key: text for key, text in asked.settings.items() if key in MANAGED}
-        size |= {"control_plane": "managed"} if size else {}
-        target = asked.target if asked.check_file else asked.target or subject.request.target
-        drilled = attrs.evolve(asked, target=target, faults={}, actions=(), properties=(), bounds={}, settings=size)
-        yield command_of(drilled, "drill"), "simulate which Services go down, and for how long"
-
-
-def _with_one_workload(outcome: ReportData) -> Iterator[tuple[str, str]]:
-    """The quick way to try a fix, if the table has other rows."""
-    failing = next((each.about for each in outcome.answers if each.after and each.state == "finding"), "")
-    if failing and not outcome.more and any(each.workload != failing for each in outcome.result.cells):
-        yield outcome.command_line("--workload", shlex.quote(failing)), "check only this workload"
-
-
 def why_so_many(outcome: ReportData) -> list[str]:
     """What makes the states many, if a property is undecided because a search could not end."""
     return [*dropped_symmetry(outcome.result), *_what_varies(outcome)]
@@ -154,8 +116,6 @@ def _steps(outcome: ReportData) -> Iterator[tuple[str, str]]:
         stops = set()  # the limit of these cells says how to search further
     if result.cells and result.exhaustive and refuted:
         undecided = False  # only a fix decides the neighbours of a blocked drain
-    if subject.is_cluster and undecided and stops != {StoppedBy.REFUTATION}:  # else an outage is known already
-        yield from _with_a_drill(subject, asked)
     if stopped_at_first(outcome):
         yield command_of(asked), "check the rest, without --stop-at-first"
     elif StoppedBy.SECONDS in stops:
@@ -175,24 +135,5 @@ def _steps(outcome: ReportData) -> Iterator[tuple[str, str]]:
     if not subject.is_cluster:
         yield command_of(asked, "graph"), "draw the states"
         yield command_of(asked, "footprint"), "see what each action reads and writes"
-        return
-    if undecided:
+    elif undecided:
         yield command_of(attrs.evolve(asked, bounds={}), "explore"), "search for counterexamples at random"
-    elif subject.request.events and not refuted:
-        yield from _with_a_drill(subject, asked)
-        yield command_of(attrs.evolve(asked, bounds={}), "explore"), "try random combinations of events"
-    elif not refuted:
-        for name, reason in MORE_FAULTS:
-            if name not in asked.faults:
-                more = attrs.evolve(asked, faults={**asked.faults, name: FaultChoice()})
-                yield command_of(more), reason
-                break
-    if result.cells:
-        yield from _with_one_workload(outcome)
-        return
-    if len(refuted) > 1 and not asked.properties:
-        yield command_of(attrs.evolve(asked, properties=(refuted[0].name,))), "check only this property"
-    size = {key: text for key, text in subject.request.settings.items() if key == "workers"}
-    story = attrs.evolve(asked, faults={}, properties=(), bounds={}, settings={**size, **asked.settings})
-    yield command_of(story, "story"), "see how the pods start"
-    yield "clusterproof list", "list all properties, faults and actions"

@@ -15,7 +15,7 @@ from clusterproof.checker.reports.conclusion.room_answer import room_answer
 from clusterproof.checker.reports.diagnostics.diagnostic import Diagnostic, Level, check_block
 from clusterproof.checker.reports.terminal.advice import with_more_workers
 from clusterproof.checker.reports.terminal.event_table import event_table, fits_a_screen, meaning
-from clusterproof.checker.reports.terminal.first_screen import extent, shown_runs
+from clusterproof.checker.reports.terminal.first_screen import shown_runs
 from clusterproof.checker.reports.terminal.layout import Terminal, joined_sections
 from clusterproof.checker.reports.terminal.passages import kinds_first, passages
 from clusterproof.checker.results.verdict import Verdict, combined
@@ -23,8 +23,9 @@ from clusterproof.groups import grouped
 from clusterproof.wording import counted
 
 MAX_SHOWN = {Level.ERROR: 5, Level.WARNING: 3}
-MAX_LINES = 32
-"""Beyond this height of the errors or of the warnings, further ones get only their title and their place."""
+MAX_LINES = 30
+"""The height of a screen. Diagnostics beyond it get only their title, and empty lines go if the report then fits."""
+INDENT = "    "
 
 
 def cluster_screen(outcome: ReportData, diagnostics: Sequence[Diagnostic], changes: str) -> str:
@@ -37,10 +38,15 @@ def cluster_screen(outcome: ReportData, diagnostics: Sequence[Diagnostic], chang
         changes.splitlines(),
         *shown_runs(outcome),
         event_table(outcome, is_whole=False),
+        []
+        if outcome.has_table
+        else [line for each in _properties(outcome) for line in terminal.paragraph(each, INDENT)],
         [line for heading, own in passages(outcome) for line in _passage_lines(heading, own, terminal)],
         [*_hints(outcome, diagnostics), last_line(outcome, diagnostics)],
     ]
-    return joined_sections(sections)
+    text = joined_sections(sections)
+    dense = text.replace("\n\n", "\n")
+    return dense if dense.count("\n") <= MAX_LINES < text.count("\n") else text
 
 
 def heading_lines(outcome: ReportData, diagnostics: Sequence[Diagnostic]) -> list[str]:
@@ -52,18 +58,17 @@ def heading_lines(outcome: ReportData, diagnostics: Sequence[Diagnostic]) -> lis
 
 
 def answer_sentences(outcome: ReportData, *, has_table: bool) -> Iterator[str]:
-    """Whether a worker can be lost, and what has passed. has_table: whether the reader sees every cell."""
+    """Whether a worker can be lost, and what has passed. has_table: whether the reader sees every verdict."""
     if answer := room_answer(outcome):
         yield answer.sentence
-    if outcome.result.coverage is not None:
-        yield f"The random search is not a proof: {extent(outcome)}."
-    if not outcome.has_table:
+        if outcome.conclusion.passes and outcome.loses_no_worker:
+            yield "Such a wait fails the run only with --strict."
+    if not (has_table or outcome.has_table):
         yield from _properties(outcome)
-        return
-    if not has_table:
+    elif not has_table:
         yield tally(outcome)
     is_proved = any(each.verdict is Verdict.PROVED for each in outcome.result.cells)
-    if outcome.subject.named or (is_proved and outcome.conclusion.passes):
+    if (outcome.subject.named and outcome.has_table) or (is_proved and outcome.conclusion.passes):
         yield meaning(outcome)
 
 
@@ -87,8 +92,9 @@ def _sections(found: Sequence[Diagnostic], terminal: Terminal) -> Iterator[list[
     """The first diagnostics of one level, and the codes of the others."""
     found, lines = kinds_first(found, lambda each: each.code), list[str]()
     limit = MAX_SHOWN[found[0].level] if found else 0
-    for each in found[:limit]:
-        block = check_block(_with_first_step(each), terminal)
+    for number, each in enumerate(found[:limit]):
+        is_repeated = number and each.details == found[number - 1].details
+        block = check_block(evolve(_with_first_step(each), details=() if is_repeated else each.details), terminal)
         if lines and len(lines) + len(block) > MAX_LINES:
             block = check_block(evolve(each, diffs=(), details=(), listings=()), terminal)
         lines += block
@@ -106,8 +112,8 @@ def _with_first_step(found: Diagnostic) -> Diagnostic:
 
 def _passage_lines(heading: str, sentences: Sequence[str], terminal: Terminal) -> Iterator[str]:
     first, *others = map(terminal.names.sentence, sentences)
-    yield from terminal.with_full_names.paragraph(f"{heading}: {first}", "    ")
-    yield from (line for each in others for line in terminal.with_full_names.paragraph(f"  {each}", "    "))
+    yield from terminal.with_full_names.paragraph(f"{heading}: {first}", INDENT)
+    yield from (line for each in others for line in terminal.with_full_names.paragraph(f"  {each}", INDENT))
 
 
 def _hints(outcome: ReportData, diagnostics: Sequence[Diagnostic]) -> Iterator[str]:

@@ -5,6 +5,8 @@ from __future__ import annotations
 from collections.abc import Callable, Hashable, Iterable, Iterator
 from typing import TypeVar
 
+from attrs import evolve
+
 from clusterproof.assumption_kinds import DetailLine, ShortForm, SourceAssumption, SpecificAssumption
 from clusterproof.checker.check.obligations import skipped_without_warning
 from clusterproof.checker.inputs.targets.omissions import needed_values, sentence, summary
@@ -15,19 +17,30 @@ from clusterproof.checker.reports.conclusion.room_answer import room_answer
 from clusterproof.checker.reports.conclusion.unread import unknown_pod_lines
 from clusterproof.checker.reports.terminal.advice import stopped_at_first
 from clusterproof.checker.reports.terminal.capacity import capacity_sentence
+from clusterproof.checker.reports.terminal.first_screen import extent
 from clusterproof.checker.reports.terminal.proof_basis import audit_lines, merged_limits, notes_on_names
 from clusterproof.checker.reports.terminal.scenario_lines import skipped_scenarios
 from clusterproof.checker.results.account import Exemption
 from clusterproof.checker.results.capacity import Fit
 from clusterproof.checker.results.cell import NOT_ASKED, ZONE_LOST
 from clusterproof.checker.results.verdict import Verdict
+from clusterproof.excuses import Excuse
 from clusterproof.groups import grouped
-from clusterproof.wording import capitalized, counted, limited, listed, series, some_of, with_full_stop
+from clusterproof.limits import LimitKind
+from clusterproof.wording import capitalized, counted, limited, listed, some_of, with_full_stop
 
 MAX_NAMES = 3
 MAX_CAVEATS = 4
 MAX_PHRASES = 6
 MORE = "more (-v)"
+_CAUSES: dict[Excuse | None, str] = {
+    Excuse.STATEFUL_SET: "StatefulSet",
+    Excuse.CLAIM: "volume",
+    Excuse.PIN: "no other node is allowed",
+    Excuse.NEED: "needs a workload that waits",
+    Excuse.KEPT_APART: "anti-affinity; at least half stay ready",
+}
+"""The usual excuses in fewer words."""
 T = TypeVar("T")
 
 
@@ -36,18 +49,22 @@ def passages(outcome: ReportData) -> list[tuple[str, list[str]]]:
     subject, request = outcome.subject, outcome.subject.request
     known = dict.fromkeys(f"{e.about} ({e.after or e.name})" for e in outcome.answers if e.state == "known")
     needs_scope = not request.events or request.faults or request.actions
-    found = {
-        "May wait": _waiting(outcome),
+    found: dict[str, Iterable[str]] = {
         "Capacity": _capacity(outcome),
         "Accepted": accepted_lines(outcome.answers),
         "Known from before": [listed(known)],
         "Scope": [subject.scope if needs_scope else ""],
+        "Searched at random, which is not a proof": [extent(outcome) if outcome.result.coverage else ""],
         "Part": [subject.part.description if subject.part else ""],
         "Caveats": _caveats(outcome),
         "Assumed": _assumed(outcome),
         "Not checked": ["; ".join(_unchecked(outcome))],
     }
-    return [(heading, lines) for heading, own in found.items() if (lines := [*map(_ended, filter(None, own))])]
+    return [
+        (heading, lines)
+        for heading, own in (_waiting(outcome), *found.items())
+        if (lines := [*map(_ended, filter(None, own))])
+    ]
 
 
 def _ended(text: str) -> str:
@@ -60,18 +77,22 @@ def kinds_first(items: Iterable[T], kind: Callable[[T], Hashable]) -> list[T]:
     return [*(own[0] for own in alike), *(each for own in alike for each in own[1:])]
 
 
-def _waiting(outcome: ReportData) -> Iterator[str]:
-    """Each workload once, with the first of its reasons."""
-    by_workload = grouped((each.workload, each) for each in outcome.result.cells if each.may_wait)
-    waits = (
-        ((series(sorted({"zone" if e.event == ZONE_LOST else "node" for e in own}), "or"), own[0].excuse), name)
-        for name, own in by_workload.items()
-    )
-    for (unit, why), names in grouped(waits).items():
-        yield f"pods of {some_of(names, MAX_NAMES)}, until a lost {unit} returns, because {why}"
-    exempt = (each.about for each in outcome.subject.account if each.answer is Exemption.MAY_WAIT)
-    if others := dict.fromkeys(each for each in exempt if each not in by_workload):
-        yield f"pods of {some_of(others, MAX_NAMES)}, until their node returns"
+def _waiting(outcome: ReportData) -> tuple[str, list[str]]:
+    """Each workload once, with the first of its reasons. A dump may have pods that wait, and have no row."""
+    cells = [each for each in outcome.result.cells if each.may_wait]
+    causes = {
+        name: own[0] for name, own in grouped((e.workload, _CAUSES.get(e.excuse_kind, e.excuse)) for e in cells).items()
+    }
+    others = [(each.about, each.event) for each in outcome.subject.account if each.answer is Exemption.MAY_WAIT]
+    counts = (each for each in outcome.subject.capacity if each.is_asked and not each.is_drain)
+    others += ((name, each.event) for each in counts for loss in each.losses for name in loss.waiting)
+    rows = {each.workload for each in outcome.result.cells if each.word != NOT_ASKED}
+    others = [(name, event) for name, event in others if name not in rows]
+    causes |= {name: "not in the table" for name, _ in others}
+    units = sorted({"zone" if event == ZONE_LOST else "node" for _, event in (*(e.key for e in cells), *others)})
+    by_cause = grouped((why, name) for name, why in causes.items())
+    text = "; ".join(f"{some_of(names, MAX_NAMES)} ({why})" for why, names in by_cause.items())
+    return f"May wait, with pods down until a lost {' or '.join(units)} returns", [text]
 
 
 def _capacity(outcome: ReportData) -> Iterator[str]:
@@ -84,10 +105,13 @@ def _capacity(outcome: ReportData) -> Iterator[str]:
 
 def _caveats(outcome: ReportData) -> Iterator[str]:
     subject, result = outcome.subject, outcome.result
-    own = (each for each in result.shown_caveats if each not in subject.input_limits)
+    told = (LimitKind.UNSEARCHED_EVENT, LimitKind.ONLY_NODE)  # by a warning, and as the reason why pods may wait
+    own = [each for each in result.shown_caveats if each not in subject.input_limits and each.kind not in told]
+    if outcome.conclusion.grade == "bad":  # the errors need action first
+        own = [*dict.fromkeys(evolve(each, advice="") for each in own)]
     limits = kinds_first(merged_limits(own, MAX_NAMES), lambda each: each.kind)
     yield from limited([*map(str, limits)], max(MAX_CAVEATS, len({each.kind for each in limits})) + 1, MORE)
-    yield from (capitalized(each.briefly()) for each in subject.input_limits)
+    yield from (capitalized(each.briefly()) for each in subject.input_limits if each.kind not in told)
     yield from needed_values(subject.inputs.folders if subject.inputs else ())
     yield from subject.blind_spots.values()
     yield from (each for each in subject.excused if not isinstance(each, SpecificAssumption))
@@ -104,7 +128,8 @@ def _assumed(outcome: ReportData) -> Iterator[str]:
     others = [each for each in outcome.assumed if isinstance(each, SpecificAssumption) and each not in sources]
     others = [each for each in others if not (isinstance(each, DetailLine) and outcome.has_table)]
     read = [*(each.short for each in sources), *(each.short for each in subject.notices if not each.is_unchecked)]
-    yield "; ".join([*_phrases(read), *limited(_phrases(each.short for each in others), MAX_PHRASES, MORE)])
+    phrases = _phrases([*read, *(each.short for each in others)])
+    yield "; ".join(limited(phrases, len(_phrases(read)) + MAX_PHRASES, MORE))
     yield from (each for each in sources if each.short is None)
     yield from limited([each for each in others if each.short is None], MAX_NAMES, MORE)
 
@@ -121,6 +146,8 @@ def _unchecked(outcome: ReportData) -> Iterator[str]:
     subject, result = outcome.subject, outcome.result
     if not subject.request.names_a_question:
         yield "rollouts, drains and lost nodes (--event all)"
+    if outcome.command == "explore" and not (subject.request.overlaps or result.cells):
+        yield "two events at a time (--overlaps)"
     yield f"{'downtime' if subject.request.events else 'the length of outages'} (clusterproof drill); stored data"
     yield from _phrases(e.short for e in subject.excused if isinstance(e, SpecificAssumption))
     yield from _phrases(each.short for each in subject.notices if each.is_unchecked)
@@ -129,7 +156,7 @@ def _unchecked(outcome: ReportData) -> Iterator[str]:
         yield f"{counted(unchanged, 'workload')} whose recovery the change does not affect"
     skipped = [
         *skipped_without_warning(subject.system, result.properties),
-        *(e for e in result.properties if e.untested),
+        *(e for e in result.properties if e.untested and not result.cells),
     ]
     reasons = grouped((one.reason, one.name) for one in (result.not_checked if outcome.judgement.is_empty else skipped))
     yield from (f"{listed(dict.fromkeys(names))} ({why})" for why, names in [*reasons.items()][:MAX_NAMES])

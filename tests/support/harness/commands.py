@@ -57,6 +57,11 @@ class Ran:
         """What each of these cells reads."""
         return {key: each["shown"] for key, each in self.cells.items()}
 
+    @property
+    def diagnostics(self) -> list[tuple[str, str]]:
+        """The level and the code of each diagnostic of `check` or `explore` on a cluster."""
+        return [(each["level"], each["code"]) for each in self.data["diagnostics"]]
+
     def cell(self, name: str = "web", event: str = "") -> Any:
         """Return the cell of the workload with a bare name, by default under the first event."""
         own = (each for each in self.data["cells"] if each["workload"].endswith(f"/{name}"))

@@ -10,10 +10,10 @@ from hypothesis import given
 from hypothesis import strategies as st
 
 from clusterproof.checker.cli.arguments import parse, request_of
+from clusterproof.checker.inputs.targets.command_lines import command_of
 from clusterproof.checker.inputs.targets.errors import UsageError
 from clusterproof.checker.inputs.targets.request import ActionChoice, FaultChoice, Request, merged
 from clusterproof.checker.render.itf import TraceFileError
-from clusterproof.checker.reports.words import command_of
 
 NAMES = st.from_regex(r"[a-z]{1,8}(-[a-z]{1,8})?", fullmatch=True)
 BUDGETS = st.one_of(st.integers(0, 99), st.just("unbounded"))
