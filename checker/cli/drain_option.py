@@ -16,7 +16,6 @@ from clusterproof.checker.drill.rules.present import other_version
 from clusterproof.checker.inputs.targets.errors import UsageError
 from clusterproof.checker.inputs.targets.live import LIVE
 from clusterproof.checker.inputs.targets.request import Request
-from clusterproof.checker.reports.conclusion.deciding import Order, conclude
 from clusterproof.checker.reports.files.destinations import inputs_of
 from clusterproof.checker.reports.report_files import Report
 from clusterproof.checker.reports.terminal.layout import Terminal
@@ -61,7 +60,6 @@ def drain_report(options: argparse.Namespace, request: Request) -> Report:
         command="drill",
         result=drain,
         answers=answers,
-        conclusion=conclude(answers, (), Order.DRILL),
         text=drain_text(drain, terminal, verbose=options.verbose, context=inventory.context, remarks=remarks),
         data=lambda: {"format": FORMAT, "drain": drain_json(drain, inventory.context)},
         inputs=inputs_of(request),

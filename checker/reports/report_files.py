@@ -8,10 +8,10 @@ from collections.abc import Callable, Mapping, Sequence
 from pathlib import Path
 from typing import TYPE_CHECKING, Any
 
-from attrs import evolve
+from attrs import Factory, evolve
 
 from clusterproof.checker.reports.conclusion.answers import Answer, alerts, all_findings
-from clusterproof.checker.reports.conclusion.deciding import Conclusion
+from clusterproof.checker.reports.conclusion.deciding import Conclusion, Order, conclude
 from clusterproof.checker.reports.conclusion.gaps import Gap
 from clusterproof.checker.reports.conclusion.reason import Reason
 from clusterproof.checker.reports.diagnostics.comment import Item, Summary, item_of
@@ -34,7 +34,6 @@ class Report:
     """The DrillResult of a drill, or the ReportData of a check or a random search."""
     answers: Sequence[Answer]
     """An answer for each property and object, or for each event and Service."""
-    conclusion: Conclusion
     headline: str = ""
     """The first line of a check of a cluster."""
     text: str = ""
@@ -46,6 +45,7 @@ class Report:
     limits: Sequence[Answer] = ()
     """A warning for each limit of the proofs."""
     gaps: Sequence[Gap] = ()
+    conclusion: Conclusion = Factory(lambda self: conclude(self.answers, self.gaps, Order.DRILL), takes_self=True)
     inputs: Sequence[Path] = ()
     """The files and folders that the user named."""
     diagram: Callable[[], str] = str
