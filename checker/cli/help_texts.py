@@ -37,9 +37,9 @@ examples:
 """
 
 STRICT = """\
---strict fails on warnings, such as a field that the model ignores or a fault that never happened,
-and on some caveats, such as a pod that fits only on a new node. It does not fail on `may wait`, or
-on the warning about an event that you did not ask about.
+--strict fails on warnings, on parts that were not read, on ignored fields that might change a
+verdict, and on some caveats, such as a pod that fits only on a new node. It does not fail on
+`may wait`, or on the warning about an event that you did not ask about.
 """
 
 NEEDS = """\

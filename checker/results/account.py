@@ -37,7 +37,7 @@ _NOT_CHECKED = {
     Exemption.NO_ROLLOUT: "the rollout of {names}",
     Exemption.JOB: "Jobs ({names})",
     Exemption.BARE_POD: "pods that nothing replaces ({names})",
-    Exemption.UNKNOWN_KIND: "any pods of {names}",
+    Exemption.UNKNOWN_KIND: "any pods made by {names}",
 }
 """Their words on the first screen. A caveat, a warning or the list of what may wait tells the other exemptions."""
 

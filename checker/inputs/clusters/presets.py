@@ -238,7 +238,7 @@ def _with_storage(inputs: Inputs, release: Release) -> Inputs:
     if "network disk" not in topology.default_storage:
         return inputs
     topology = attrs.evolve(topology, default_storage=("network disk",))
-    lines = []
+    lines: list[str] = []
     if missing := missing_claims(manifests):
         inputs = attrs.evolve(inputs, invented=(*inputs.invented, *limits_of_claims(manifests, missing, ())))
         claims = (*manifests.persistent_volume_claims, *Invented(claims=missing).shared_claims)

@@ -135,7 +135,8 @@ def choices(deployed: Deployed) -> Iterator[Notice]:
         init = _init(deployed.guessed_in)
         how = f"To review them, run `drill --list-units`. To declare them, run `{init}`."
         text = f"The sources that you deploy are a guess: {_guess(deployed)}. {how}"
-        yield Notice(text, ShortForm(f"the deployed sources are guessed ({init})"))
+        roots = tuple(_name(each.unit) for each in deployed.roots)
+        yield Notice(text, ShortForm(f"you deploy {{names}} (a guess; {init})", roots) if roots else None)
     running = (e for e in deployed.units if any(one.keys("spec", "selector") for one in e.resources))  # no app of apps
     if len(apart := {e.destination: e.unit.name for e in running if e.unit.applied_by == "argocd"}.values()) > 1:
         text = f"Applications with different destinations ({listed(apart)}) are treated as one cluster."
@@ -171,11 +172,11 @@ def _about_values(deployed: Deployed, charts: Sequence[Rendered]) -> Iterator[No
     if charts and deployed.declaration is None:
         used = ("their default values", *values) if bare else values
         text = f"Charts were rendered with {listed(used)}. To use other values, add --values FILE."
-        words = "default values for {names} (--values FILE)" if bare else "the values in {names}"
+        words = "chart defaults for {names} (--values FILE)" if bare else "the values in {names}"
         yield Notice(text, ShortForm(words, bare or values) if used else None)
     elif bare:
         text = f"Default values were used for {listed(bare)}. To use others, set `values` in the check file."
-        yield Notice(text, ShortForm("default values for {names}", bare))
+        yield Notice(text, ShortForm("chart defaults for {names}", bare))
 
 
 def _about_skipped(deployed: Deployed) -> Iterator[Notice]:

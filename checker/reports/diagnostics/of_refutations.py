@@ -29,7 +29,7 @@ from clusterproof.checker.results.result import PropertyResult
 from clusterproof.checker.results.trace import Trace
 from clusterproof.groups import grouped
 from clusterproof.suggested_changes import SuggestedChange
-from clusterproof.wording import limited, series, some_of
+from clusterproof.wording import counted, limited, series, some_of
 
 
 def refutation_diagnostics(outcome: ReportData) -> Iterator[Diagnostic]:
@@ -116,6 +116,8 @@ def _causes(finding: Finding, *, is_explained: bool) -> Iterator[tuple[str, list
     for heading, lines in reasons(first, brief=True, with_fixes=False):
         if heading != "expected" or not is_explained:
             yield "because" if heading == "happened" else heading, limited(lines, MAX_REASONS, MORE_LINES)
+    if first.shortage and first.shortage.like and not (first.why and first.why.trial):  # a trial finds the number
+        yield "", [f"That takes at least {counted(first.shortage.at_least, 'more node')} like {first.shortage.like}."]
 
 
 def _steps(trace: Trace, terminal: Terminal, *, is_explained: bool) -> tuple[tuple[str, tuple[str, ...]], ...]:

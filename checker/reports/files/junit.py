@@ -36,7 +36,7 @@ def junit_text(report: Report) -> str:
     for answer in answers:
         title = f"{answer} ends" if answer.is_stuck else str(answer)  # the same cell may also have an outage
         case = SubElement(suite, "testcase", {"classname": name, "name": printable(title)})
-        if answer.state == "warning":
+        if answer.state in ("warning", "question"):
             SubElement(case, "system-out").text = "\n".join(map(printable, _lines(answer)))
         elif answer.state != "holds":
             found = SubElement(case, _ELEMENTS[answer.state], {"message": printable(_message(answer))})

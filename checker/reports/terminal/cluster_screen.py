@@ -100,6 +100,7 @@ def _sections(found: Sequence[Diagnostic], terminal: Terminal) -> Iterator[list[
         lines += block
     if rest := found[limit:]:
         codes = ", ".join(dict.fromkeys(each.code for each in rest))
+        codes += f", at {rest[0].place}" if len(rest) == 1 and rest[0].place else ""
         lines += terminal.paragraph(f"-v shows {counted(len(rest), f'more {rest[0].level.value}')}: {codes}.")
     yield lines
 

@@ -163,4 +163,5 @@ def _unchecked(outcome: ReportData) -> Iterator[str]:
     if stopped_at_first(outcome):
         yield "the rest, because --stop-at-first ended the search"
     omitted = [each for each in outcome.omitted if each not in outcome.errors]
-    yield from map(sentence, omitted) if len(omitted) <= 1 else [summary(omitted)]
+    names = listed(dict.fromkeys(each.name or each.kind for each in omitted), MAX_PHRASES)
+    yield from map(sentence, omitted) if len(omitted) <= 1 else [f"{summary(omitted)}: {names}"]

@@ -56,7 +56,7 @@ HIGHEST_SCORE = (
 )
 """Replaces the first of ALWAYS if the scheduler uses scores. {size} stands for the size of the nodes."""
 
-_OPEN_PORTS = "open probe ports on {names}"
+_OPEN_PORTS = "the probes of {names} succeed"
 _WITHIN_LIMITS = "usage stays within {names}"
 
 

@@ -1,0 +1,74 @@
+"""The first screen for manifests and dumps: its sentences in golden files, and its shape."""
+
+import re
+
+import pytest
+from support.harness.commands import run_on
+from support.kubernetes.builder import budget, claim, ingress, job, mounts, service, thing, workload
+from support.kubernetes.tight_clusters import not_ready, running, workers
+
+pytestmark = [pytest.mark.slow, pytest.mark.usefixtures("in_empty_folder")]
+
+WEB = workload(replicas=2)
+DATABASE = workload("db", kind="StatefulSet", replicas=1)
+BROKER = [workload("broker", replicas=1, **mounts("data")), claim("data")]
+CHART = thing("HelmRelease", "proxy", "helm.toolkit.fluxcd.io/v2", spec={"chart": {"spec": {"chart": "proxy"}}})
+
+
+def many(number):
+    """Return some sound workloads."""
+    return [workload(f"app{each}", replicas=1) for each in range(number)]
+
+
+SCREENS = {
+    "passed": ("check --event=all", [WEB, DATABASE, job()]),
+    "one-flaw": ("check --event=all --try-fixes=on", [WEB, *BROKER]),
+    "warnings": ("check --event=rollout", [WEB, ingress(), CHART]),
+    "many": ("check --event=upgrade", [WEB, budget(maxUnavailable=0), *many(8)]),
+    "no-answer": ("check --event=upgrade --bound=states=5", [WEB]),
+    "outage": ("check --fault=stop-control-plane=0", [workload(replicas=1), service()]),
+    "random": ("explore --event=rollout --seed=1 --examples=2 --database=none", [WEB]),
+    "shortage": ("check --event=worker-lost", [*workers(1000, 1000), *running("web", 700, "n1", "n2")]),
+    "broken-now": (
+        "check --event=worker-lost",
+        [*workers(1000, 1000), not_ready(workers(1, 1, 1000)[2]), *running("web", 100, "n1", "n3")],
+    ),
+}
+
+
+@pytest.mark.parametrize("name", SCREENS)
+def test_what_users_read(name, snapshot):
+    """The screen is as in its golden file."""
+    words, objects = SCREENS[name]
+    text = re.sub(r"\d+ scenarios?,[^(]+\([^)]+\)", "EXTENT", run_on(words, *objects).out)
+
+    snapshot(f"cluster-{name}.txt", text)
+
+
+@pytest.mark.parametrize(("others", "rows"), [(7, 8), (8, 1)])
+def test_one_flaw_fits_a_screen(others, rows):
+    """With up to eight workloads the table is whole, and beyond that it has the failing row."""
+    ran = run_on("check --event=all --try-fixes=on", *BROKER, *many(others))
+
+    assert ran.diagnostics == [("error", "multi-attach")]
+    assert len(re.findall(r"(?m)^  Deployment/", ran.out)) == rows
+    assert len(ran.out.splitlines()) <= 30
+
+
+def test_the_last_line_counts_what_the_screen_cuts():
+    """The JSON and -v have every warning."""
+    objects = [WEB, *(budget(f"idle{each}", maxUnavailable=1) for each in range(5))]
+    short, whole = (run_on(f"check --event=rollout {option}", *objects) for option in ("", "-v"))
+
+    assert short.diagnostics == [("warning", "idle-budget")] * 5
+    assert [each.out.count("warning[") for each in (short, whole)] == [3, 5]
+    assert re.findall(r"\d+", short.out.splitlines()[-1]) == ["0", "0", "5"]
+
+
+@pytest.mark.parametrize(
+    ("more", "reason"),
+    [([service(), ingress()], "proved"), ([ingress()], "strict"), ([thing("Gadget", "a", "example.com/v1")], "strict")],
+)
+def test_strict_counts_what_somebody_can_act_on(more, reason):
+    """A sound Ingress passes, but a dead one or an unknown kind does not."""
+    assert run_on("check --event=rollout --strict", WEB, *more).data["conclusion"] == reason
