@@ -1,6 +1,8 @@
 """One question gets one answer: from the command, its files, the function for tests, and the plugin."""
 
 import re
+import subprocess
+import sys
 from pathlib import Path
 
 import pytest
@@ -10,8 +12,11 @@ from support.kubernetes.tight_clusters import running, workers
 
 from clusterproof import testing
 
-pytest_plugins = ["pytester"]
-pytestmark = [pytest.mark.slow, pytest.mark.filterwarnings("ignore::clusterproof.testing.SpecWarning")]
+pytestmark = [
+    pytest.mark.usefixtures("in_empty_folder"),
+    pytest.mark.slow,
+    pytest.mark.filterwarnings("ignore::clusterproof.testing.SpecWarning"),
+]
 
 WEB, BLOCKING = workload(replicas=2), budget(maxUnavailable=0)
 DUMP = [*workers(4000, 4000), *running("web", 100, "n1", "n2")]
@@ -79,7 +84,7 @@ def function_passes(command, event):
 
 
 @pytest.mark.parametrize(("command", "event", "objects", "reason"), QUESTIONS.values(), ids=QUESTIONS)
-def test_every_door_gives_the_same_answer(pytester, command, event, objects, reason):
+def test_every_door_gives_the_same_answer(command, event, objects, reason):
     """Each way to ask passes exactly if the conclusion does."""
     asked = f"drill: {{events: [{event}]}}" if command == "drill" else f"events: [{event}]"
     Path("app.yaml").write_text(as_text(*objects), encoding="utf-8")
@@ -93,7 +98,8 @@ def test_every_door_gives_the_same_answer(pytester, command, event, objects, rea
 
     passes = {"junit": not re.search("<failure|<error", junit), "function": function_passes(command, event)}
     if command != "explore":
-        passes["plugin"] = pytester.runpytest_inprocess("a.clusterproof.yaml", "-Wignore").ret == 0
+        words = [sys.executable, "-m", "pytest", "a.clusterproof.yaml"]
+        passes["plugin"] = {0: True, 1: False}[subprocess.run(words, capture_output=True, check=False).returncode]
     if command != "drill":
         passes["first line"] = ran.out.startswith("PASSED")
         passes["last line"] = ran.out.splitlines()[-1].startswith("exit code 0:")
@@ -102,4 +108,4 @@ def test_every_door_gives_the_same_answer(pytester, command, event, objects, rea
 
     assert ran.data["conclusion"] == reason
     assert passes == dict.fromkeys(passes, ran.code == 0)
-    assert ('class="top bad"' in page) == (ran.code == 1)
+    assert (bool(re.search('<header class="[a-z ]*bad', page))) == (ran.code == 1)

@@ -4,14 +4,14 @@ import re
 
 import pytest
 from support.harness.commands import run_on
-from support.kubernetes.builder import budget, claim, ingress, job, mounts, service, thing, workload
+from support.kubernetes.builder import budget, disk, ingress, job, mounts, service, thing, workload
 from support.kubernetes.tight_clusters import not_ready, running, workers
 
 pytestmark = [pytest.mark.slow, pytest.mark.usefixtures("in_empty_folder")]
 
 WEB = workload(replicas=2)
 DATABASE = workload("db", kind="StatefulSet", replicas=1)
-BROKER = [workload("broker", replicas=1, **mounts("data")), claim("data")]
+BROKER = [workload("broker", replicas=1, pod=mounts("data")), disk("data")]
 CHART = thing("HelmRelease", "proxy", "helm.toolkit.fluxcd.io/v2", spec={"chart": {"spec": {"chart": "proxy"}}})
 
 
