@@ -53,8 +53,8 @@ QUESTIONS = {
     "blocked": ("check", "upgrade", [WEB, BLOCKING], "refuted"),
     "accepted": ("check", "upgrade", [accepting(WEB, "eviction-refused"), BLOCKING], "expected"),
     "mistake": ("check", "rollout", [WEB, service(selector={"app": "wbe"})], "mistake"),
-    "bare pod": ("check", "rollout", [bare_pod()], "nothing-checked"),
-    "down now": ("check", "rollout", crashing(""), "refuted"),
+    "bare pod": ("check", "worker-lost", [bare_pod()], "nothing-checked"),
+    "down now": ("check", "rollout", crashing(""), "undetermined"),
     "accepted down now": ("check", "rollout", crashing("down-now"), "excused"),
     "no outage": ("drill", "container-crash", [WEB, service()], "none-found"),
     "outage": ("drill", "container-crash", [workload(replicas=1), service()], "refuted"),
@@ -108,4 +108,4 @@ def test_every_door_gives_the_same_answer(command, event, objects, reason):
 
     assert ran.data["conclusion"] == reason
     assert passes == dict.fromkeys(passes, ran.code == 0)
-    assert (bool(re.search('<header class="[a-z ]*bad', page))) == (ran.code == 1)
+    assert (re.search(r'"headline": ?".*?"grade": ?"(\w+)"', page)[1] == "bad") == (ran.code == 1)

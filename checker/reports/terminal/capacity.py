@@ -24,10 +24,12 @@ def capacity_sentence(capacity: Capacity) -> str:
         which = f"any one of {counted(number, capacity.unit)}" if number > 1 else worst.name
         how = "in every order" if worst.fit is Fit.EVERY_ORDER else "in the orders that were tried, which is no proof"
         return f"If {which} is {verb}, the pods that move fit {how}."
-    if not worst.without_room:
+    if not (worst.without_room or worst.held):
         return f"If {worst.name} is {verb}, no other node is left for its pods."
-    text = shortage_sentence(capacity, worst)
-    if worst.added_by:
+    text = f"If {worst.name} is {verb}, placement rules allow no other node for {some_of(worst.held, MAX_NAMES)}."
+    if worst.without_room:
+        text = shortage_sentence(capacity, worst)
+    if worst.added_by and not worst.held:
         return f"{text} All pods fit if {worst.added_by} adds {'nodes' if capacity.unit == 'zone' else 'a node'}."
     if capacity.is_drain:
         return f"{text} That is a failure only if it blocks the drain, or outlasts the uncordon."
