@@ -12,9 +12,11 @@ from clusterproof.checker import work_clock
 from clusterproof.checker.answering.checking import check_subject
 from clusterproof.checker.answering.exploring import MIN_PREPARATION_SECONDS, explore_subject
 from clusterproof.checker.check.selection import selected
+from clusterproof.checker.drill.names import drill_names
 from clusterproof.checker.inputs.targets.division import with_only_properties
 from clusterproof.checker.inputs.targets.request import Request
 from clusterproof.checker.inputs.targets.subject import Preparation, Subject
+from clusterproof.checker.reports.conclusion.expected import ExpectedFindings, accepted_of
 from clusterproof.checker.reports.terminal.progress import ProgressLine
 from clusterproof.checker.results.result import CheckResult, PropertyResult
 from clusterproof.checker.running.one_check import OneCheck, play_first, with_time_left
@@ -34,7 +36,8 @@ def check_source(
     subject = _subject(source, preparation, properties)
     preparation.started = work_clock.now()  # the initial states have a time limit of their own
     subject = with_time_left(subject, bounds or Bounds(), preparation)
-    return check_subject(subject, ProgressLine(io.StringIO()), OneCheck(orders=orders))
+    check = OneCheck(orders=orders, expects_findings=bool(accepted_of(subject, drill_names)))
+    return check_subject(subject, ProgressLine(io.StringIO()), check)
 
 
 def explore_source(source: Source, properties: Iterable[str] | None, search: OneSearch) -> tuple[CheckResult, Subject]:
@@ -43,12 +46,21 @@ def explore_source(source: Source, properties: Iterable[str] | None, search: One
     bounds = Bounds(seconds=max(search.seconds, MIN_PREPARATION_SECONDS))
     preparation = attrs.evolve(source.preparation(), bounds=bounds, for_walks=True)
     subject = _subject(source, preparation, properties)
-    return explore_subject(subject, search, progress), subject
+    expected = ExpectedFindings(accepted=accepted_of(subject, drill_names), earlier={})
+    search = attrs.evolve(search, stops_after_finding=not expected.accepted)
+    return explore_subject(subject, search, progress, expected), subject
+
+
+def has_finding(result: CheckResult, subject: Subject) -> bool:
+    """Whether something is refuted that the user does not accept."""
+    return bool(
+        ExpectedFindings(accepted=accepted_of(subject, drill_names), earlier={}).judge(result, subject).unexpected
+    )
 
 
 def named_but_untested(result: CheckResult, subject: Subject) -> list[PropertyResult]:
     """The results of the named properties that a random search could test for no object."""
-    tested = {one.name for one in result.properties if one.found_nothing or one.kind == "reachable"}
+    tested = {one.name for one in result.properties if one.found_nothing or one.traces or one.kind == "reachable"}
     return [one for one in result.properties if one.name in subject.named and one.name not in tested]
 
 

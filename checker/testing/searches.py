@@ -124,8 +124,9 @@ def explore(
         )
         result, subject = in_tests.explore_source(source, properties, search)
         conventions.note_statistics(result)
-        is_complete = bool(result.traces) or not exploring.has_gaps(result)
-        if is_complete and not result.traces and (untested := in_tests.named_but_untested(result, subject)):
+        has_failed = bool(result.error_traces) or in_tests.has_finding(result, subject)  # then gaps are only noise
+        is_complete = has_failed or not exploring.has_gaps(result)
+        if is_complete and not has_failed and (untested := in_tests.named_but_untested(result, subject)):
             raise PropertyFailed("\n".join([*map(str, untested), *notes]))
         return passed(result, subject, out, allow_undetermined=is_complete, notes=notes)
     result = explore_system(

@@ -109,3 +109,12 @@ def test_every_door_gives_the_same_answer(command, event, objects, reason):
     assert ran.data["conclusion"] == reason
     assert passes == dict.fromkeys(passes, ran.code == 0)
     assert (re.search(r'"headline": ?".*?"grade": ?"(\w+)"', page)[1] == "bad") == (ran.code == 1)
+
+
+def test_an_accepted_finding_hides_no_gap(monkeypatch):
+    """A random search that has left a workload out fails its test, although its only finding is accepted."""
+    Path("app.yaml").write_text(as_text(*QUESTIONS["accepted"][2], workload("api")), encoding="utf-8")
+    assert function_passes("explore", "upgrade")
+
+    monkeypatch.setattr("clusterproof.checker.answering.exploring.has_gaps", lambda _: True)
+    assert not function_passes("explore", "upgrade")

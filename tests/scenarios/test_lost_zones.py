@@ -8,7 +8,19 @@ import attrs
 import pytest
 from support.harness.commands import Ran, run_on
 from support.kubernetes import dumps
-from support.kubernetes.builder import apart, app, disk, job, mounts, node, requests, spread, webhook, workload
+from support.kubernetes.builder import (
+    apart,
+    app,
+    autoscaler,
+    disk,
+    job,
+    mounts,
+    node,
+    requests,
+    spread,
+    webhook,
+    workload,
+)
 
 from clusterproof.checker.cli import main
 from clusterproof.checker.recovery import proving
@@ -200,6 +212,7 @@ KEPT_APART = {
     "a guessed quorum is lost": (zonal(2, containers=ETCD), workers("ab"), False),
     "a declared quorum stays": (zonal(quorum="2"), workers("abc"), True),
     "a declared quorum is lost": (zonal(quorum="3"), workers("abc"), False),
+    "an autoscaled quorum is lost": ([*zonal(1, containers=ETCD), autoscaler(2, 2)], workers("ab"), False),
     "an eviction would not help": (zonal(tolerations=FOR_EVER), workers("abc"), True),
     "an eviction would help": (zonal(tolerations=FOR_EVER), workers("abcd"), False),
     "the free node is cordoned": (zonal(), [*workers("abc"), CORDONED], False),
@@ -220,6 +233,7 @@ def test_replicas_that_keep_apart_may_wait_for_their_zone(objects, nodes, may_wa
     wanted = (0, "simulated", Excuse.KEPT_APART.value) if may_wait else (1, "REFUTED", None)
     assert (ran.code, cell["shown"], cell["excuse"]) == wanted
     assert ("Deployment/web" in loss["waiting"]) == may_wait
+    assert ("warning", "idle-annotation") not in ran.diagnostics
 
 
 @pytest.mark.parametrize("command", ["check", "explore --examples 5"])

@@ -6,6 +6,8 @@ from typing import Any
 
 from attrs import evolve
 
+from clusterproof.checker.inputs.clusters.facts.dependencies.declarations import QUORUM
+from clusterproof.checker.inputs.clusters.facts.quorums import ready_without_a_zone
 from clusterproof.checker.mistakes.annotations import ALSO_OF_PODS, KINDS, OF_PODS, own_annotations
 from clusterproof.checker.mistakes.notes import Basis, Note, note_on
 from clusterproof.checker.mistakes.rule import ManifestFacts, mistake, warning
@@ -102,6 +104,8 @@ def idle_annotation(facts: ManifestFacts) -> Iterator[Note]:
     makers = {(each.kind, each.metadata.namespace, each.metadata.name) for each in facts.manifests.made.values()}
     for written, path, key, _ in own_annotations(facts.manifests):
         data: dict[str, Any] = {"kind": written.kind}
+        if key == QUORUM and path != OF_PODS and str(Ref.to(written)) in ready_without_a_zone(facts.manifests):
+            continue  # it decides whether the pods of this Deployment may wait for a lost zone
         if key not in KINDS:
             case, data = "name", {"meant": tuple(get_close_matches(key[:100], KINDS, 1))}
         elif KINDS[key] and written.kind not in KINDS[key] and (written.key[1:] not in makers or key == LEADER):

@@ -89,12 +89,14 @@ def joined_reports(own: Report, other: Report) -> Report:
     document = own.document
     assert document is not None
     conclusion = own.conclusion.with_reason(other.conclusion.reason)
-    inner = other.text.splitlines()[1:-1]  # its first and last lines conclude only a half of the run
+    first, *inner, _ = other.text.splitlines()  # these two lines conclude only a half of the run
+    is_decisive = not conclusion.passes and conclusion.reason is other.conclusion.reason
+    lines = [first, *inner, "", own.text] if is_decisive else [own.text, *inner]
     return attrs.evolve(
         own,
         answers=[*own.answers, *other.answers],
         conclusion=conclusion,
-        text="\n".join([own.text, *inner]).rstrip() + "\n",
+        text="\n".join(lines).rstrip() + "\n",
         data=lambda: {**other.data(), **own.data()},
         gaps=[*dict.fromkeys((*own.gaps, *other.gaps))],
         document=lambda: with_properties(document(), check_document(other.result), conclusion.grade),

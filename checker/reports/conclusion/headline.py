@@ -23,25 +23,26 @@ def first_line(outcome: ReportData, diagnostics: Sequence[Diagnostic]) -> str:
     workloads = _workloads(outcome)
     text = counted(len(workloads), "affected workload" if outcome.since else "workload")
     text += f" in {outcome.environment}" if outcome.environment else ""
-    text += f" since {outcome.since}" if outcome.since else ""
     word, is_open = outcome.conclusion.word, outcome.conclusion.reason is Reason.UNDETERMINED
-    failing = workloads & {
-        e.about for e in outcome.answers if e.after and e.fails and (is_open or e.state == "finding")
-    }
-    if failing:
+    named = {e.about for e in outcome.answers if e.after and e.fails and (is_open or e.state == "finding")}
+    named.update(name for each in outcome.judgement.mistakes if each.fails for name in each.mistake.workloads)
+    if failing := workloads & named:
         verb = "has" if len(failing) == 1 else "have"
         text = f"{len(failing):,} of {text} {verb} {'no verdict' if is_open else 'an error'}"
     elif qualifiers := [*_qualifiers(outcome, Counter(each.level for each in diagnostics))]:
         word += f" {', '.join(qualifiers)}"
     if events := _events(outcome):
         text += f", under {series(events) if len(events) <= MAX_EVENTS else counted(len(events), 'event')}"
-    return paragraph(filter(None, (f"{word}: {text}", unread_count(outcome.omitted))))
+    text += f", compared with {outcome.since}" if outcome.since else ""
+    part = f"This is only part {outcome.subject.part} of the check" if outcome.subject.part else ""
+    return paragraph(filter(None, (f"{word}: {text}", part, unread_count(outcome.omitted))))
 
 
 def _qualifiers(outcome: ReportData, levels: Counter[Level]) -> Iterator[str]:
-    """What keeps a pass from being a plain proof."""
+    """Why a run fails, or what keeps a pass from being a plain proof."""
     if not outcome.conclusion.passes:
-        yield from [f"with {counted(levels[Level.ERROR], 'error')}"] if outcome.conclusion.grade == "bad" else []
+        is_strict = outcome.conclusion.reason is Reason.STRICT
+        yield "because of --strict" if is_strict else f"with {counted(levels[Level.ERROR], 'error')}"
         return
     reasons = {each.counts_as for each in outcome.answers}
     if outcome.result.coverage or reasons & {Reason.NONE_FOUND, Reason.ALLOWED, Reason.EXCUSED}:
@@ -56,7 +57,7 @@ def _qualifiers(outcome: ReportData, levels: Counter[Level]) -> Iterator[str]:
 def _workloads(outcome: ReportData) -> set[str]:
     from clusterproof.models.kubernetes.setup.workloads import full_name, workloads_of  # loads the model
 
-    if outcome.subject.request.events:
+    if outcome.subject.request.events or outcome.judgement.is_empty:
         return {each.workload for each in _asked_cells(outcome)}
     return {full_name(each) for manifests in outcome.subject.applied for each in workloads_of(manifests)}
 

@@ -87,8 +87,8 @@ def _answer(outcome: ReportData, cells: Sequence[EventCell]) -> tuple[CanLose, s
         return CanLose.NO, _refusal(outcome, failures)
     if alone := _input_limit(outcome, LimitKind.ONLY_NODE):
         return CanLose.NO, alone
-    if doubt := _doubt(outcome, cells):
-        return CanLose.UNKNOWN, f"it is not known whether you can lose {_any_worker(outcome)}, because {doubt}"
+    if _is_open(outcome, cells):
+        return CanLose.UNKNOWN, f"it is not proved that you can lose {_any_worker(outcome)}"
     waiting = [each.workload for each in cells if each.word == MAY_WAIT]
     if _workers(outcome) == 1 and not _input_limit(outcome, LimitKind.CONTROL_PLANE_NODE):
         return CanLose.NO, "you cannot lose your only worker, because its pods would wait until the worker returns"
@@ -125,9 +125,6 @@ def _names(workloads: Sequence[str]) -> str:
     return some_of(dict.fromkeys(workloads), MAX_NAMES)
 
 
-# ---------------------------------------------------------------- no
-
-
 def _is_about_the_loss(trace: Trace) -> bool:
     """Whether a counterexample refutes a cell of the lost worker. One without a cell may still need only that event."""
     return any(event == WORKER_LOST for _, event in trace.cells) or set(trace.events) <= {WORKER_LOST}
@@ -150,33 +147,15 @@ def _refusal(outcome: ReportData, failures: Sequence[Trace]) -> str:
     return words if any(map(_is_about_the_loss, new)) or not failures else f"{words} (accepted or known)"
 
 
-# ---------------------------------------------------------------- unknown
-
-
-def _doubt(outcome: ReportData, cells: Sequence[EventCell]) -> str:
-    """Why cells without a counterexample are no yes; empty if they are."""
+def _is_open(outcome: ReportData, cells: Sequence[EventCell]) -> bool:
+    """Whether cells without a counterexample are no yes. The diagnostics and the passages say why."""
     subject = outcome.subject
-    if errors_of(subject):
-        return "a part of the manifests was not read"
+    if errors_of(subject) or not cells or any(each.verdict is not Verdict.PROVED for each in cells):
+        return True
     if subject.omits_recovery and CONVERGE not in subject.named:  # the other parts are about other events
-        return f"only {series(subject.named)} was checked, and not whether the pods come back"
-    if not cells:
-        return f"what is broken now leaves no answer for {_names(_broken_now(outcome))}"
-    if open_cells := [each for each in cells if each.verdict is not Verdict.PROVED and not each.found_nothing]:
-        return f"there is no answer for {_names([each.workload for each in open_cells])}"
-    if any(each.found_nothing for each in cells):
-        return "only random scenarios were tried. They found no failure, but that is not a proof"
+        return True
     outside = (one for answer, one in outcome.judgement.answered if not (answer.after or one.broken_now))
-    if names := [
-        one.object_name if one.code else one.name
-        for one in outside
-        if one.verdict in (Verdict.UNDETERMINED, Verdict.ERROR)
-    ]:
-        return f"there is no answer for {_names(names)}"
-    return ""
-
-
-# ---------------------------------------------------------------- yes
+    return any(one.verdict in (Verdict.UNDETERMINED, Verdict.ERROR) for one in outside)
 
 
 def _approval(outcome: ReportData, cells: Sequence[EventCell], waiting: Sequence[str]) -> tuple[CanLose, str]:
@@ -208,25 +187,22 @@ def _approval(outcome: ReportData, cells: Sequence[EventCell], waiting: Sequence
     return CanLose.YES_BUT if has_exceptions or others or limits or adders or is_partial else CanLose.YES, words
 
 
-# ---------------------------------------------------------------- what was counted
-
-
 def _counted(outcome: ReportData) -> str:
     room, inputs = outcome.subject.room, outcome.subject.inputs
     assert inputs is not None
     if room is None and (inputs.applied[0].status.pods or inputs.topology.status.pods):
-        return "The capacity check counts the pods of the checked workloads, and the others that the dump shows."
+        return "The check counts the pods of the checked workloads, and the others that the dump shows."
     if room is None:
-        return "The capacity check counts only the pods of the manifests."
+        return "The check counts only the pods of the manifests."
     own = counted(room.own_pods, "pod")
     size = f", with autoscaled workloads at {_SIZES.get(room.size, 'any size')}" if room.size else ""
     if room.other_pods:
         others = counted(room.other_pods, "other pod")
-        text = f"The capacity check counts the {own} of the checked workloads{size}, and {others}."
+        text = f"The check counts the {own} of the checked workloads{size}, and {others}."
     elif room.has_placement:
-        text = f"The capacity check counts the {own} of the dump's workloads{size}."
+        text = f"The check counts the {own} of the dump's workloads{size}."
     else:
-        text = f"The capacity check counts only the {own} of the manifests{size}."
+        text = f"The check counts only the {own} of the manifests{size}."
         text += " To also count the other pods on your nodes, check the running cluster with --live."
     if inputs.applied[0].status.inventory.lacks_pods:
         text += " The dump may lack pods of other namespaces."

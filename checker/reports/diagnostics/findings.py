@@ -76,10 +76,10 @@ class Finding:
 
     @property
     def lack_of_pods(self) -> str:
-        """One sentence for Services that only lack pods."""
+        """One clause for Services that only lack pods."""
         pods = self.outnumbered_pods
         why = "one fault or drain stops the only pod" if pods == 1 else f"{pods} faults or drains stop all {pods} pods"
-        return f"{self.property_name}: {why} of {listed(self.objects, MAX_OBJECTS)}"
+        return f"{why} of {listed(self.objects, MAX_OBJECTS)}"
 
     def event_lines(self) -> list[str]:
         """Each minimal set of events, with its objects unless it breaks all of them."""

@@ -29,7 +29,7 @@ from clusterproof.checker.results.result import PropertyResult
 from clusterproof.checker.results.trace import Trace
 from clusterproof.groups import grouped
 from clusterproof.suggested_changes import SuggestedChange
-from clusterproof.wording import counted, limited, series, some_of
+from clusterproof.wording import capitalized, counted, limited, series, some_of
 
 
 def refutation_diagnostics(outcome: ReportData) -> Iterator[Diagnostic]:
@@ -96,8 +96,6 @@ def _of_flaw(finding: Finding, answers: Sequence[Answer], outcome: ReportData) -
 
 def _title(finding: Finding, answers: Sequence[Answer], code: str) -> str:
     """The cause of a failure to recover, or else the properties. Then come the objects and the events."""
-    if finding.outnumbered_pods:
-        return f"{finding.lack_of_pods}."
     events = [*dict.fromkeys(each.after for each in answers if each.after)]
     objects = some_of(dict.fromkeys(each.about for each in answers) if events else finding.objects)
     if events:
@@ -111,6 +109,8 @@ def _title(finding: Finding, answers: Sequence[Answer], code: str) -> str:
 
 def _causes(finding: Finding, *, is_explained: bool) -> Iterator[tuple[str, list[str]]]:
     first = finding.traces[0]
+    if finding.outnumbered_pods:
+        yield "too few", [f"{capitalized(finding.lack_of_pods)}."]
     if first.summary or not first.cells:  # otherwise the title has the event
         yield "events", [first.summary] if first.summary else limited(finding.event_lines(), MAX_REASONS, MORE_LINES)
     for heading, lines in reasons(first, brief=True, with_fixes=False):

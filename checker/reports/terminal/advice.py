@@ -13,7 +13,7 @@ from clusterproof.checker.inputs.targets.subject import Subject
 from clusterproof.checker.render.escape import printable
 from clusterproof.checker.reports.conclusion.reason import Reason
 from clusterproof.checker.reports.conclusion.report_data import ReportData
-from clusterproof.checker.reports.terminal.dropped_symmetry import dropped_symmetry
+from clusterproof.checker.reports.terminal.proof_basis import dropped_symmetry
 from clusterproof.checker.results.cell import ZONE_LOST
 from clusterproof.checker.results.reasons import Growth, parts_of
 from clusterproof.checker.results.result import NO_MACHINE_CODE

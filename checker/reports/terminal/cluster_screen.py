@@ -97,7 +97,7 @@ def _sections(found: Sequence[Diagnostic], terminal: Terminal) -> Iterator[list[
         block = check_block(evolve(_with_first_step(each), details=() if is_repeated else each.details), terminal)
         if lines and len(lines) + len(block) > MAX_LINES:
             block = check_block(evolve(each, diffs=(), details=(), listings=()), terminal)
-        lines += block
+        lines += ["", *block] if lines and each.diffs else block
     if rest := found[limit:]:
         codes = ", ".join(dict.fromkeys(each.code for each in rest))
         codes += f", at {rest[0].place}" if len(rest) == 1 and rest[0].place else ""

@@ -160,8 +160,10 @@ def _unchecked(outcome: ReportData) -> Iterator[str]:
     ]
     reasons = grouped((one.reason, one.name) for one in (result.not_checked if outcome.judgement.is_empty else skipped))
     yield from (f"{listed(dict.fromkeys(names))} ({why})" for why, names in [*reasons.items()][:MAX_NAMES])
+    if subject.doubtful and not outcome.strict:
+        yield f"{counted(len(subject.doubtful), 'ignored setting')} that might matter (-v)"
     if stopped_at_first(outcome):
         yield "the rest, because --stop-at-first ended the search"
-    omitted = [each for each in outcome.omitted if each not in outcome.errors]
+    omitted = [each for each in outcome.omitted if each not in outcome.errors and not outcome.strict]
     names = listed(dict.fromkeys(each.name or each.kind for each in omitted), MAX_PHRASES)
     yield from map(sentence, omitted) if len(omitted) <= 1 else [f"{summary(omitted)}: {names}"]

@@ -25,6 +25,8 @@ QUIET_SECONDS = 60.0
 TERMINAL_SECONDS = 0.5
 PATIENCE_SECONDS = 10.0
 """Without a terminal, a check that has taken this long names its findings before it ends."""
+CAPACITY_SECONDS = 3.0
+"""The same for the count of capacity. The log of a shorter check begins with its conclusion."""
 
 
 def _now() -> float:
@@ -45,6 +47,7 @@ class ProgressLine:
     _visible: bool = field(init=False, default=False)
     _refuted: dict[tuple[str, str], PropertyResult] = field(init=False, factory=dict)
     _unreported: dict[str, None] = field(init=False, factory=dict)
+    _unsaid: list[str] = field(init=False, factory=list)
     _reported: set[str] = field(init=False, factory=set)
     _lines_above: int = field(init=False, default=0)
     _capacity: list[Capacity] = field(init=False, factory=list)
@@ -103,6 +106,8 @@ class ProgressLine:
             self._name_findings()
 
     def _name_findings(self) -> None:
+        while self._unsaid and work_clock.now() - self.started > CAPACITY_SECONDS:
+            self.say(self._unsaid.pop(0))
         if self._unreported and work_clock.now() - self.started > PATIENCE_SECONDS:
             self.say(f"REFUTED so far: {', '.join(self._unreported)}; the search goes on")
             self._reported.update(self._unreported)
@@ -114,14 +119,15 @@ class ProgressLine:
         self._show(self._text_after_refutation())
 
     def capacity(self, found: Capacity) -> None:
-        """Show the answer about capacity at once. On a terminal, it stays until the report takes its place."""
+        """Show the answer about capacity early. On a terminal, it stays until the report takes its place."""
         from clusterproof.checker.reports.terminal.capacity import capacity_sentence
 
         if self.stream.isatty():
             self._capacity.append(found)
             self.preview(self._known_lines)
         elif found.is_asked:
-            self.say(f"{capacity_sentence(found)} The check goes on.")
+            self._unsaid.append(f"{capacity_sentence(found)} The check goes on.")
+            self._name_findings()
 
     def _known_lines(self, terminal: Terminal) -> list[str]:
         from clusterproof.checker.reports.diagnostics.findings import finding_sections, findings

@@ -6,6 +6,7 @@ from collections.abc import Collection, Iterable, Iterator
 
 import attrs
 
+from clusterproof.checker.render.escape import printable
 from clusterproof.checker.results.audit import Audit
 from clusterproof.checker.results.reductions import Basis, in_order
 from clusterproof.checker.results.result import CheckResult, but
@@ -97,3 +98,17 @@ def merged_limits(limits: Iterable[Limit], max_names: int) -> Iterator[Limit]:
 def with_caveats(description: str, limits: Collection[Limit]) -> str:
     """The description of a property, followed by the limits of its verdict."""
     return (description.removesuffix(".") or "It holds") + but(limits) if limits else description
+
+
+def dropped_symmetry(result: CheckResult) -> list[str]:
+    """A sentence for each such function, if the search then reached a bound and a property is undecided."""
+    if all(one.verdict is not Verdict.UNDETERMINED for one in result.properties):
+        return []
+    told_apart = {pair for one in result.explorations if one.is_too_large for pair in one.told_apart}
+    return [
+        printable(
+            f"Symmetry reduction was dropped for {series([f'{name}s' for name in types], 'and')}, "
+            f"because {function} may depend on their names or their order."
+        )
+        for function, types in grouped(sorted(told_apart)).items()
+    ]

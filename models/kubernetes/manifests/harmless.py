@@ -31,7 +31,13 @@ _CUSTOM_GROUPS = (
     ".traefik.io",
 )
 """Their kinds without pods only describe certificates, Secrets, routes, monitoring or sources."""
-_CUSTOM_KINDS = ("AppProject", "Route", "ScaledObject", "SealedSecret", "TriggerAuthentication")
+_CUSTOM_KINDS = (
+    ("argoproj.io", "AppProject"),
+    ("bitnami.com", "SealedSecret"),
+    ("keda.sh", "ScaledObject"),
+    ("keda.sh", "TriggerAuthentication"),
+    ("route.openshift.io", "Route"),
+)
 
 
 class HarmlessLine(str):
@@ -59,4 +65,5 @@ def is_harmless_object(other: OtherObject) -> bool:
         return MOUNTABLE_SECRETS not in other.metadata.annotations
     if (other.api_version, other.kind) in served_kinds():
         return isinstance(ledger.KINDS.get(other.kind), ledger.NoGate)
-    return other.kind in _CUSTOM_KINDS or f".{other.api_version.rpartition('/')[0]}".endswith(_CUSTOM_GROUPS)
+    group = other.api_version.rpartition("/")[0]
+    return (group, other.kind) in _CUSTOM_KINDS or f".{group}".endswith(_CUSTOM_GROUPS)

@@ -47,7 +47,13 @@ def test_short_forms_reach_the_result():
 
 @pytest.mark.slow
 @pytest.mark.parametrize(
-    ("maker", "is_named"), [(sealed("web-settings"), False), (sealed("web"), True), (sealed("web-settings", "x"), True)]
+    ("maker", "is_named"),
+    [
+        (sealed("web-settings"), False),
+        (sealed("web"), True),
+        (sealed("web-settings", "x"), True),
+        (thing("Middleware", "web", "traefik.io/v1alpha1"), True),
+    ],
 )
 def test_a_secret_with_a_maker_is_not_missing(maker, is_named):
     """Only a SealedSecret with the name and the namespace of a Secret stands for it."""

@@ -98,13 +98,24 @@ class _Supply:
         """Whether an object is encrypted, or one beside it makes it. A mere right to create it is not enough."""
         if any(ref.name in each.encrypted for each in self.applied):
             return ref.kind in ("ConfigMap", "Secret")
-        near, identity = self._targets.get(ref.namespace, ()), (ref.kind, ref.namespace, ref.name)
-        return any(identity in targets if targets else _asks_for(each, ref) for each, targets in near)
+        return (ref.kind, ref.namespace, ref.name) in self._targets or any(
+            each.metadata.namespace == ref.namespace and _asks_for(each, ref) for each in self._known_makers
+        )
 
     @cached_property
-    def _targets(self) -> dict[str, list[tuple[WrittenObject, set[Identity]]]]:
-        """The objects of each namespace, with those that they are known to write."""
-        return grouped((ref.namespace, (each, {*targets_of(each)})) for ref, each in self.written.items())
+    def _targets(self) -> set[Identity]:
+        """What the objects are known to write."""
+        return {target for each in self.written.values() for target in targets_of(each)}
+
+    @cached_property
+    def _known_makers(self) -> list[WrittenObject]:
+        """The objects of known operators, and those that ask for a certificate. Any other name may match by chance."""
+        operated = {Ref.to(each) for one in self.applied for each in one.made.values() if not each.is_unknown}
+        return [
+            each
+            for ref, each in self.written.items()
+            if ref in operated or any(key.endswith(("issuer", "secret-name")) for key in each.metadata.annotations)
+        ]
 
     @cached_property
     def _unread_parts(self) -> list[UnknownPart]:

@@ -8,6 +8,7 @@ from collections import Counter
 from collections.abc import Iterable, Sequence
 from math import ceil
 
+from clusterproof.checker.inputs.clusters.assumed_capacity import with_autoscaled_replicas
 from clusterproof.checker.inputs.clusters.programs import application_containers, named, program_of, settings_of
 from clusterproof.checker.inputs.clusters.selecting import selects
 from clusterproof.data_classes import frozen
@@ -61,7 +62,7 @@ def ready_without_a_zone(manifests: api.Manifests) -> dict[str, int]:
     """
     unready = Counter(each.workload for each in manifests.status.pods if each.is_active and not each.is_ready)
     found = {}
-    for each in manifests.deployments:
+    for each in with_autoscaled_replicas(manifests).deployments:
         if each.template.spec.required_pod_anti_affinity:
             maker = manifests.made.get(identity_of(each))
             is_unknown = maker is not None and maker.is_unknown
