@@ -22,13 +22,14 @@ from clusterproof.checker.cli import main
 from clusterproof.checker.drill.reference.entries import MESSAGES, entries, is_dump
 from clusterproof.checker.drill.rules.table import RULES
 from clusterproof.checker.mistakes.notes import Severity
-from clusterproof.checker.results.codes import CODES
+from clusterproof.checker.results.codes import CODES, CODES_OF_REPORTS
 from clusterproof.models.kubernetes.manifests.patches import merged
 
 ENTRIES = entries()
 REPOSITORY = "https://charts.example.com"
 """An example downloads from here. The test puts a closed port of its own in this place."""
-HEAD = """\
+REPORT_CODES = "\n".join(f"- `{code}`: {text}" for code, text in CODES_OF_REPORTS.items())
+HEAD = f"""\
 # Diagnostics
 
 Each diagnostic of a [drill](drill.md) has a code. Its entry here ends with a typical message.
@@ -46,11 +47,14 @@ The codes of [what a drill assumes and does not check](drill-assumptions.md) hav
 ## Codes in check and explore
 
 Each finding about a cluster has the code that a drill gives its cause, such as `multi-attach`, with or without events.
-The report shows it in the row `code`. JSON has `codes`, SARIF `properties.codes`, and JUnit the line `Code:`.
+The report shows it in brackets. JSON has `codes`, SARIF `properties.codes`, and JUnit the line `Code:`.
 
 A finding has several codes if several things hold its pods up.
 The codes can differ where a drill names why all pods went down, and a check why they do not come back.
-Where no code fits, as for your own properties, the files say `unknown-cause`. Overlaps have no code.
+Where no code fits, as for your own properties, the report names the property, and the files say `unknown-cause`.
+Overlaps have no code. These codes name no cause, and cannot be accepted:
+
+{REPORT_CODES}
 
 ## Mistakes in check and explore
 
@@ -72,6 +76,7 @@ A mistake fails the run only if it is certain. It is a warning, which `--strict`
 webhook or an unread source [may supply](verdicts.md#the-reach-of-an-unknown-object) what is missing.
 These are warnings, too: a Service without pods that has no workload of its name, a route to a Service that may
 belong to another release, an Ingress that names the `targetPort`, and a changed Job that a script may delete first.
+A route's missing Service is assumed to exist only if it is named after an unread release or an operator's object.
 
 - `--accept web:wrong-selector` accepts a mistake, by its object or by a workload that it concerns.
 - With `--from` or a baseline, only new mistakes count. `--workload` reports only those that concern the workload,
