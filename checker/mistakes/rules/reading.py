@@ -6,13 +6,12 @@ from typing import Any
 
 from attrs import evolve
 
-from clusterproof.checker.inputs.clusters.facts.dependencies.declarations import QUORUM
 from clusterproof.checker.inputs.clusters.facts.quorums import ready_without_a_zone
 from clusterproof.checker.mistakes.annotations import ALSO_OF_PODS, KINDS, OF_PODS, own_annotations
 from clusterproof.checker.mistakes.notes import Basis, Note, note_on
 from clusterproof.checker.mistakes.rule import ManifestFacts, mistake, warning
 from clusterproof.groups import grouped
-from clusterproof.models.kubernetes.api.operators import LEADER
+from clusterproof.models.kubernetes.api.operators import LEADER, QUORUM
 from clusterproof.models.kubernetes.api.refs import PART, Ref
 from clusterproof.models.kubernetes.api.remarks import Flaw, Remark
 from clusterproof.models.kubernetes.manifests.routes import routes
