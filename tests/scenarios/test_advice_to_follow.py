@@ -59,7 +59,7 @@ def test_recreate_comes_with_its_first_step() -> None:
     ran = check("--event=rollout --json=a.json --html=a.html --comment=a.md", *with_disk())
 
     assert (ran.code, f"Stop the old pod first: {STEPS}" in ran.screen) == (1, True)
-    assert all(STEPS in Path(name).read_text() for name in ("a.json", "a.html", "a.md"))
+    assert all(STEPS in " ".join(Path(name).read_text().split()) for name in ("a.json", "a.html", "a.md"))
     assert [check("--event=rollout", *with_disk(strategy=each)).code for each in (NO_SURGE, RECREATE)] == [0, 0]
 
 
@@ -69,20 +69,20 @@ def test_the_option_for_local_disks_can_be_copied(spec: dict[str, str], name: st
     claim, option = disk(), f"--set storage_classes={name}=local"
     objects = workload(pod=mounts("data")), claim | {"spec": claim["spec"] | spec}
 
-    ran = check("--event=rollout --try-fixes=off", *objects)
+    ran = check("--event=rollout --try-fixes=off -v", *objects)
 
     assert (ran.code, f"If they are local disks, add {option}." in ran.screen) == (1, True)
     assert check(f"--event=rollout {option}", *objects).code == 0
 
 
 def test_each_missing_rollout_has_its_own_reason() -> None:
-    """The report says which field keeps each workload from rolling out."""
+    """The full report says which field keeps each workload from rolling out."""
     by_hand = workload("db", kind="StatefulSet", updateStrategy={"type": "OnDelete"})
 
-    said = check("--event=rollout", workload(), workload("held", paused=True), by_hand).screen
+    said = check("--event=rollout -v", workload(), workload("held", paused=True), by_hand).screen
 
-    assert "No rollout is checked for db, because the update strategy is OnDelete." in said
-    assert "No rollout is checked for held, because the Deployment is paused." in said
+    assert "No rollout is checked for StatefulSet/db, because the update strategy is OnDelete." in said
+    assert "No rollout is checked for Deployment/held, because the Deployment is paused." in said
 
 
 @pytest.mark.parametrize(("strategy", "steps"), [({}, STEPS), ({"rollingUpdate": {"maxSurge": 1}}, None)])
@@ -147,7 +147,7 @@ AGENT = workload("agent", kind="DaemonSet", labels={"app": "web"}, selector={"ag
 @pytest.mark.parametrize(
     ("pods", "flawed", "mended", "reason", "advice"),
     [
-        ([workload(replicas=2)], BLANK, {"maxUnavailable": 1}, NO_NUMBER, "a maxUnavailable of 1. -->"),
+        ([workload(replicas=2)], BLANK, {"maxUnavailable": 1}, NO_NUMBER, "a maxUnavailable of 1."),
         (
             [workload(replicas=2)],
             {"minAvailable": 2},
@@ -195,9 +195,9 @@ def test_the_budget_of_a_load_generator_gets_a_patch() -> None:
 
 def test_the_budget_of_an_operator_is_not_patched() -> None:
     """The fix is a second instance, because the operator would undo a change of its budget."""
-    ran = check("--event=upgrade", postgres(1))
+    ran = check("--event=upgrade --json=a.json", postgres(1))
 
     assert ran.code == 1
-    assert "fix Cluster/db: Let the operator run more instances: set spec.instances to 2." in ran.screen
+    assert ["spec.instances" in each for each in ran.details("fix")] == [True]
     assert "drain-is-not-blocked is PROVED" in ran.screen
     assert check("--event=upgrade", postgres(2)).code == 0

@@ -48,8 +48,8 @@ def test_a_budget_blocks_the_drain() -> None:
 
 
 def test_only_its_own_cells_have_the_limit() -> None:
-    """Its release has no cell, and the report says so."""
-    ran = run_on("check --event=all", rollout(replicas=2), budget(minAvailable=1), workload("cart"))
+    """Its release has no cell, and the full report says why."""
+    ran = run_on("check --event=all -v", rollout(replicas=2), budget(minAvailable=1), workload("cart"))
 
     assert ran.code == 0
     assert {(row, each["shown"]) for (row, _), each in ran.cells.items()} == {
@@ -57,7 +57,7 @@ def test_only_its_own_cells_have_the_limit() -> None:
         ("Deployment/cart", "PROVED"),
     }
     assert ("Rollout/web", "rollout") not in ran.cells
-    assert "checked for web, because Argo Rollouts releases are not modelled" in " ".join(ran.out.split())
+    assert "checked for Rollout/web, because Argo Rollouts releases are not modelled" in " ".join(ran.out.split())
 
 
 @pytest.mark.parametrize(

@@ -98,7 +98,7 @@ def assert_outputs_show(found, words):
     alerts = json.loads(Path("out.sarif").read_text())["runs"][0]["results"]
 
     assert found.code == (1 if new else 3 if undecided else 0)
-    assert sorted(re.split("  +", each) for each in re.findall(r"(?m)^  (Deployment/.*)", found.out)) == rows
+    assert sorted(re.split("  +", each) for each in re.findall(r"(?m)^  (Deployment/\w+  .*)", found.out)) == rows
     assert sorted([cell["text"] for cell in row] for row in page) == rows
     assert all((cell["story"] is not None) == ("REFUTED" in cell["text"]) for row in page for cell in row)
     assert {(e["workload"], e["event"]) for e in found.data["findings"]} == {c for c in CELLS if "REFUTED" in words[c]}
@@ -106,7 +106,8 @@ def assert_outputs_show(found, words):
         assert cells_in(" ".join(each.get("name") for each in cases if each.find(element) is not None)) == cells
     assert cells_in(" ".join(each["message"]["text"] for each in alerts)) == new
     assert cells_in(" ".join(re.findall("(?m)^::error.*", found.err))) == new
-    assert cells_in(" ".join(re.findall(r"(?m)^- \*\*finding.*", Path("out.md").read_text()))) == new
+    titles = re.findall(r"(?m)^\*\*error.*: (Deployment/.*), after (.*)\.\*\*", Path("out.md").read_text())
+    assert {cell for names, events in titles for cell in product(names.split(" and "), events.split(" or "))} == new
     assert not (new and "Nothing changed" in found.out)
 
 
@@ -280,7 +281,7 @@ def test_a_likely_leader_limits_only_its_own_cell(run):
         ("Deployment/flagged", "control-plane-away"): "PROVED, but",
         ("Deployment/declared", "control-plane-away"): "REFUTED",
     }
-    assert "but flagged is assumed" in found.screen
+    assert "flagged is assumed" in found.screen
     assert "likely might exit while the API server is down" in found.screen
     assert "mount" not in found.screen
 
@@ -301,15 +302,14 @@ def test_named_properties_do_not_replace_recovery_silently(run):
         check(system_from(manifests="app.yaml", events=["upgrade"], properties=["no-double-binding", "recovery"]))
 
 
-def test_a_long_table_counts_the_rows_that_need_no_attention(run):
-    """The failing row stays, and even a very long name lets no line of the table wrap."""
+def test_a_long_table_has_only_the_rows_that_fail(run):
+    """The failing row stays, with the whole of a very long name."""
     name = "a-very-long-name-" * 3 + "x"
-    others = [workload(f"w{number}") for number in range(15)]
-    found = run("check --event all --stop-at-first", *blocked(name), *others)
-    (lines,) = (each.splitlines() for each in found.out.split("\n\n") if "15 other workloads" in each)
+    others = [workload(f"w{number}") for number in range(8)]
+    found = run("check --event upgrade", *blocked(name), *others)
 
-    assert [line.split()[0] for line in lines] == ["container-", "rollout", "Deployment/a-very-...-name-x", "15"]
-    assert max(map(len, lines)) <= 100
+    assert len(found.cells) == 9
+    assert re.findall(r"(?m)^  (\S+) +(REFUTED|PROVED)$", found.out) == [(f"Deployment/{name}", "REFUTED")]
 
 
 def test_a_workload_that_was_not_read_is_not_called_gone(run, capsys):
@@ -328,11 +328,11 @@ def test_a_workload_that_was_not_read_is_not_called_gone(run, capsys):
 def test_a_webhook_without_its_service_is_named_if_it_can_block_pods(run, policy, is_shown):
     """That it answers is an assumption which users can check; one that fails open needs -v."""
     found = run("check --event rollout", workload(), webhook("missing", failurePolicy=policy))
-    assert ("policy.example.com" in found.screen) is is_shown
+    assert ("ValidatingWebhookConfiguration policy" in found.screen) is is_shown
 
 
 def test_only_sentences_have_short_names(run):
-    """The heading, the row, the label of the fix and the JSON keep the namespace, and so does an ambiguous name."""
+    """The row and the JSON keep the namespace, and so does an ambiguous name."""
 
     def within(namespace, objects):
         return [{**each, "metadata": {**each["metadata"], "namespace": namespace}} for each in objects]
@@ -340,21 +340,12 @@ def test_only_sentences_have_short_names(run):
     alone = run("check --event upgrade", *within("shop", blocked()))
     twice = run("check --event upgrade", *within("shop", blocked()), *within("blog", blocked()))
 
-    assert "REFUTED drain-is-not-blocked Deployment/shop/web " in alone.screen
+    assert "Deployment/shop/web" in alone.data["diagnostics"][0]["title"]
     assert "Deployment/shop/web REFUTED" in alone.screen
-    assert "fix PodDisruptionBudget/shop/web: " in alone.screen
+    assert "PodDisruptionBudget/shop/web" in twice.screen
     assert "PodDisruptionBudget web " in alone.screen
     assert "PodDisruptionBudget/shop/web " in alone.data["findings"][0]["text"]
     assert "PodDisruptionBudget web" not in twice.screen
-
-
-def test_verbose_output_gives_abbreviated_names_in_full(run):
-    """A name that the table abbreviates is explained below the table."""
-    name = "observability-for-the-whole-platform-of-the-company-grafana"
-
-    found = run("check --event all -v", workload(name))
-
-    assert f"-grafana is Deployment/{name}" in found.screen
 
 
 def test_an_undetermined_cell_names_the_bound_to_raise(run):
@@ -370,7 +361,4 @@ def test_known_cells_are_explained(run):
     Path("out.json").rename("old.json")
     second = run("check --event upgrade --baseline old.json")
 
-    assert ["known A known finding is in the baseline" in each.screen for each in (first, second)] == [
-        False,
-        True,
-    ]
+    assert ["Known from before" in each.screen for each in (first, second)] == [False, True]

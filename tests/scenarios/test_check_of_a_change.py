@@ -266,4 +266,4 @@ def test_the_comment_says_if_recovery_was_not_asked() -> None:
     Path("old.yaml").write_text(as_text(WEB))
     run_on("check --from=old.yaml --event=upgrade --property=replicas-converge --comment=out.md", WEB, BLOCKING)
 
-    assert "covers only replicas-converge" in Path("out.md").read_text()
+    assert all(each in Path("out.md").read_text().splitlines()[0] for each in ("replicas-converge", "not checked"))

@@ -50,7 +50,7 @@ def test_every_output_has_the_code(command):
     [finding] = json.loads(Path("out.json").read_text())["findings"]
     [result] = json.loads(Path("out.sarif").read_text())["runs"][0]["results"]
     assert ran.code == 1
-    assert "code multi-attach" in ran.said
+    assert "error[multi-attach]" in ran.screen
     assert (finding["name"], finding["cause"]) == ("replicas-converge", "replicas-converge")
     assert finding["codes"] == ["multi-attach"]
     assert result["ruleId"] == "replicas-converge"

@@ -33,7 +33,7 @@ def verdicts(data: dict[str, Any], name: str) -> set[str]:
 
 @pytest.mark.slow
 def test_the_report_says_what_was_checked(capsys: pytest.CaptureFixture[str]) -> None:
-    """With --verbose the report names the cluster, the workloads, the faults, the assumptions and what to try next."""
+    """With --verbose the report names the cluster, the workloads, the faults and the assumptions."""
     code = main(["check", *SMALL, "--verbose"])
     text = capsys.readouterr().out
 
@@ -48,9 +48,8 @@ def test_the_report_says_what_was_checked(capsys: pytest.CaptureFixture[str]) ->
         "not checked     drain-is-not-blocked",
         "this scope, complete up to reductions",
         "assumed       - the scheduler may choose any node",
-        "next          clusterproof check --fault stop-control-plane=0 --fault crash-node=1",
-        "clusterproof story",
-        "exit code 0: everything that was checked is PROVED (in the built-in example hello-server;",
+        "built-in example hello-server",
+        "exit code 0: everything that was checked is PROVED",
     ):
         assert expected in text
 
@@ -120,18 +119,22 @@ def test_a_check_file_puts_user_actions_into_the_scope(tmp_path: Path, capsys: p
 
 
 @pytest.mark.slow
-def test_what_is_not_modelled_is_a_warning(tmp_path: Path, capsys: pytest.CaptureFixture[str]) -> None:
-    """An object that the model does not know is a warning, which --strict turns into exit code 3."""
+@pytest.mark.parametrize(("kind", "code"), [("ServiceAccount", 0), ("Widget", 3)])
+def test_what_is_not_modelled_is_a_warning(
+    tmp_path: Path, capsys: pytest.CaptureFixture[str], kind: str, code: int
+) -> None:
+    """An object that is not modelled fails --strict, unless its kind is known to change no verdict."""
+    version = "example.com/v1" if code else "v1"
     (tmp_path / "all.yaml").write_text(
         "apiVersion: v1\nkind: Pod\nmetadata: {name: web}\nspec:\n  containers: [{name: a, image: b}]\n"
-        "---\napiVersion: v1\nkind: ServiceAccount\nmetadata: {name: key}\n"
+        f"---\napiVersion: {version}\nkind: {kind}\nmetadata: {{name: key}}\n"
     )
-    words = ["check", str(tmp_path), *NO_FAULTS, "--property", "node-capacity"]
+    words = ["check", str(tmp_path), *NO_FAULTS, "--property", "node-capacity", "-v"]
     plain = main(words)
     strict = main([*words, "--strict"])
 
-    assert (plain, strict) == (0, 3)
-    assert "ServiceAccount key is not modelled" in printed(capsys)
+    assert (plain, strict) == (0, code)
+    assert kind in printed(capsys)
 
 
 def test_manifests_with_nothing_to_check_are_refused(tmp_path: Path, capsys: pytest.CaptureFixture[str]) -> None:

@@ -209,8 +209,8 @@ def test_an_undecided_cell_is_news(commented: Commented, tmp_path: Path, check_f
     new = {"k8s/web.yaml": as_text(app(replicas=3)), "clusterproof.yaml": check_file}
     code, text = commented(WEB, new, "--bound=states=1", "--comment=../own.md")
 
-    assert (code, "lacks verdicts for Deployment/web" in text) == (1, True)
-    assert "no answer, because" in (tmp_path / "own.md").read_text()
+    assert (code, "[no-answer]" in text, "Deployment/web" in text) == (1, True, True)
+    assert "no-answer]" in (tmp_path / "own.md").read_text()
 
 
 def test_an_open_cell_of_a_passing_drill_is_news(commented: Commented, monkeypatch: pytest.MonkeyPatch) -> None:
@@ -344,4 +344,4 @@ def test_a_whole_check_without_an_answer_says_so(
     words = ["check", "-f", str(tmp_path / "shop.yaml"), "--event=rollout", "--cores=1", f"--bound={bound}"]
 
     assert main([*words, "--comment=-"]) == code
-    assert capsys.readouterr().out.startswith("**clusterproof check: no answer, because ")
+    assert capsys.readouterr().out.startswith("**clusterproof check: NO ANSWER")

@@ -87,10 +87,10 @@ def test_recovery_beside_another_property_keeps_its_sizes(size):
 
 
 def test_assumed_nodes_grow_with_the_size_and_given_ones_limit_the_proof():
-    """The output says which sizes were searched and simulated."""
+    """The full report says which sizes were searched and simulated."""
     objects = web(pod=apart()), autoscaler(1, 3)
 
-    ran = run_on("check --event rollout", *objects)
+    ran = run_on("check --event rollout -v", *objects)
     assert first_word(ran) == "PROVED"
     assert (
         "checked with 1 pod, the minimum of its autoscaler. With 3 pods, it was only tested by simulated" in ran.screen

@@ -3,7 +3,6 @@
 from __future__ import annotations
 
 import re
-import shlex
 import subprocess
 import sys
 from itertools import product
@@ -106,7 +105,7 @@ def test_invented_nodes_raise_no_alarm(name):
     found = run_on(f"{EXPLORE} --event all", *SOUND[name])
 
     assert found.code == 0, found.said
-    assert "enough nodes to lose one in each zone and node pool" in found.said
+    assert "--nodes" in found.screen.partition("Assumed")[2]
 
 
 def test_described_nodes_keep_their_size():
@@ -120,7 +119,7 @@ def test_described_nodes_keep_their_size():
 def test_a_finding_says_that_its_disk_is_assumed():
     """The assumption stands in the cause unless the class is known, and the advised setting replaces it."""
     objects = workload(pod=mounts("data")), disk()
-    assumed, known = (run_on("check --event rollout", *objects, *more) for more in ([], [default_class()]))
+    assumed, known = (run_on("check --event rollout -v", *objects, *more) for more in ([], [default_class()]))
     (setting,) = re.findall(r"--set storage_classes=[\w=]+", assumed.said)
 
     assert (assumed.code, "assuming a network disk" in assumed.said) == (1, True)
@@ -136,8 +135,10 @@ def test_a_broken_placement_blames_no_event(monkeypatch):
         "check --event rollout --event upgrade", workload("db", pod=mounts("own")), sharing, disk(), disk("own")
     )
 
-    assert found.said.startswith("REFUTED replicas-converge Deployment/web expected")
-    assert "Deployment/db" in found.said.partition("rollout upgrade")[0]
+    first, second = (each["title"] for each in found.data["diagnostics"])
+    assert found.diagnostics == [("error", "missing-replicas"), ("error", "multi-attach")]
+    assert [word in first for word in ("Deployment/web", "rollout", "upgrade")] == [True, False, False]
+    assert "Deployment/db" in second
 
 
 @pytest.mark.parametrize(
@@ -164,7 +165,7 @@ def test_the_screen_repeats_nothing_and_drops_nothing():
 
     assert re.search(" a is assumed .* The same applies to b", screen)
     assert screen.count("although it elects a leader") == 1
-    assert "Jobs and CronJobs are not checked for recovery: once." in screen
+    assert "once" in screen.partition("Not checked")[2]
     assert "Job/once -" not in screen
 
 
@@ -207,15 +208,16 @@ def test_an_undetermined_cell_has_its_reason_beside_a_refuted_one():
     """The screen says why, although the same property is REFUTED for another workload."""
     found = run_on("check --event rollout --bound states=60", edge(1), workload("large", replicas=6))
 
-    assert "UNDETERMINED Deployment/large reason" in found.said
-    assert "REFUTED replicas-converge DaemonSet/web" in found.said
+    assert found.shown == {("DaemonSet/web", "rollout"): "REFUTED", ("Deployment/large", "rollout"): "UNDETERMINED"}
+    assert found.diagnostics == [("error", "unschedulable"), ("error", "no-answer")]
+    assert "60 states" in found.screen
 
 
 def test_invented_zones_are_named():
     """Three pods that need a zone each cannot surge, and the screen says how many zones it has assumed."""
     found = run_on("check --event rollout", workload(replicas=3, pod=apart(key=ZONE)))
 
-    assert (found.code, "is assumed to have 3 zones" in found.said) == (1, True)
+    assert (found.code, "3 zones" in found.screen.partition("Assumed")[2]) == (1, True)
 
 
 @pytest.mark.parametrize(
@@ -253,8 +255,8 @@ def test_excused_workloads_are_named():
     found = run_on("check --event worker-lost", workload(pod=mounts("data")), disk(), bare_pod("alone"))
 
     assert cells(found.data) == {("web", "worker-lost"): "PROVED", ("alone", "worker-lost"): None}
-    assert "may wait Pods of web may stay down until the lost node returns, because a volume is still" in found.said
-    assert "checked for alone, because nothing replaces" in found.said
+    assert "web (volume)" in found.screen.partition("May wait")[2]
+    assert "alone" in found.screen.partition("Not checked")[2]
 
 
 @pytest.mark.parametrize("command", ["check", EXPLORE])
@@ -272,7 +274,8 @@ def test_hypothesis_shrinks_and_remembers_a_scenario():
         run_on(f"{words} {more}", *objects) for more in ("--seed 1 --examples 500", "--seed 2 --examples 1")
     )
 
-    assert "events worker-lost + worker-lost expected" in first.said
+    assert first.diagnostics == [("error", "pod-refused")]
+    assert [len(re.findall(r"worker-\d", each)) for each in first.details("events")] == [2]
     assert again.code == 1
 
 
@@ -307,8 +310,9 @@ def test_the_default_warns_and_keeps_its_exit_code(command):
     found = run_on(command, edge(1))
 
     assert found.code == 0
-    assert re.match(r"WARNING DaemonSet/web.*maxSurge: 0.*--event rollout.*next [^:]*:[^:]*--event all", found.said)
-    assert ("but web does not recover" in found.said) == command.startswith("check")
+    assert found.diagnostics == [("warning", "unschedulable")]
+    assert re.search(r"warning\[unschedulable]: web.*--event rollout.*maxSurge: 0.*--event all", found.screen)
+    assert ("PROVED, but" in found.screen) == command.startswith("check")
     assert "unrecovered" not in run_on(f"{command} --property replicas-converge", edge(1)).data
 
 
@@ -339,8 +343,8 @@ def test_tests_take_events():
     assert [each.event for each in check(system_from(manifests=[edge(0)], events=["rollout"])).cells] == ["rollout"]
 
 
-def test_all_commands_and_their_next_steps_work_after_init(capsys):
-    """Each command reads the file that `init` has written, and advises only commands about this repository."""
+def test_all_commands_work_after_init(capsys):
+    """Each command reads the file that `init` has written."""
     Path("k8s").mkdir()
     Path("k8s/web.yaml").write_text(as_text(app(pod=TOLERATES_ALL)))
     todo = [["init"], ["drill"], ["check"], ["explore"], ["check", "--event", "rollout"]]
@@ -348,25 +352,22 @@ def test_all_commands_and_their_next_steps_work_after_init(capsys):
     for words in todo:
         quick = ["--try-fixes", "off", "--cores", "1"] if words[0] in ("check", "explore") else []
         codes[" ".join(words)] = main([*words, *quick, *(["--examples", "3"] if words[0] == "explore" else [])])
-        printed = capsys.readouterr().out
-        assert words == ["list"] or "hello-server" not in printed
-        for step in re.findall(r": +clusterproof ([a-z].*)$", printed.partition("\n  next ")[2], re.MULTILINE):
-            todo += [] if shlex.split(step) in todo else [shlex.split(step)]
+        assert "hello-server" not in capsys.readouterr().out
 
     assert set(codes.values()) == {0, 1}, codes
     assert (codes["check"], codes["explore"], codes["check --event rollout"]) == (1, 1, 0)
-    assert {"replay", "graph"} <= {words[0] for words in todo}
     printed = pytest_output()
     assert "after-worker-lost[Deployment/web] FAILED" in printed
     assert "after-rollout[Deployment/web] PASSED" in printed
 
 
 def test_a_finding_without_room_names_its_objects(monkeypatch):
-    """The line for further findings says what they are about."""
-    monkeypatch.setattr("clusterproof.checker.reports.diagnostics.findings.MAX_LINES", 0)
+    """A finding for which the screen has no room still has its code, its object and its place."""
+    monkeypatch.setattr("clusterproof.checker.reports.terminal.cluster_screen.MAX_LINES", 0)
     found = run_on("check --event rollout --workers 1", workload("a", pod=apart("a")), edge(1))
 
-    assert re.search(r"1 more, shown with -v: replicas-converge \[(Deployment/a|DaemonSet/web)\]", found.said)
+    assert sorted(re.findall(r"error\[unschedulable]: [^:]*: (\w+)", found.screen)) == ["a", "web"]
+    assert (found.screen.count("--> app.yaml:"), found.screen.count(" because ")) == (2, 1)
 
 
 def test_an_interrupted_simulation_is_named(monkeypatch):

@@ -65,7 +65,7 @@ def screen(result: CheckResult) -> str:
 
 
 def test_a_flaw_is_not_hidden_behind_too_few_pods(tmp_path):
-    """Each minimal set of events has a trace, and the flaw with its tried fix comes before the short lines."""
+    """Each minimal set of events has a trace, and the flaw with its tried fix comes before the lack of pods."""
     documents = workload("web", strategy=STOPS_FIRST, **APART), service("web"), workload("db"), service("db")
     events = {"faults": faults(crash_container=1, crash_node=1), "actions": (ROLLOUT,)}
     result = explored(subject_of(tmp_path, *documents, settings={"workers": "3"}, **events), 21)
@@ -78,9 +78,9 @@ def test_a_flaw_is_not_hidden_behind_too_few_pods(tmp_path):
     ]
     assert "Start the new pod first" in text
     assert "simulations of the same events found no violation of" in text
-    assert text.splitlines()[-2:] == [
-        "REFUTED     service-available: one fault or drain stops the only pod of Service/db",
-        "REFUTED     service-available: 2 faults or drains stop all 2 pods of Service/web",
+    assert [(each.objects, each.outnumbered_pods) for each in findings(result.properties)][1:] == [
+        (("Service/db",), 1),
+        (("Service/web",), 2),
     ]
     assert not result.warnings
 

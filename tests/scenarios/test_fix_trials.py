@@ -29,7 +29,7 @@ pytestmark = pytest.mark.slow
 FILES = sorted(Path(__file__).with_name("fixes").glob("*.txt"))
 MANIFESTS, ADVICE = "\n== manifests\n", "\n== advice\n"
 COMMON = ("-f", "k8s.yaml", "--cores=1", "--fault", "stop-control-plane=0")
-HEADINGS = ("REFUTED", "fix", "no fix", "tried", "untried", "exit code")
+HEADINGS = ("error[", "-->", "fix", "no fix", "tried", "untried", "exit code")
 
 
 @pytest.fixture(autouse=True)
@@ -39,9 +39,8 @@ def _one_pod(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> None:
 
 
 def advice_on(screen: str) -> str:
-    """Return the verdicts, the advice and the exit code of a first screen, with unwrapped sentences."""
-    unwrapped = re.sub(r"\n {12}(?![ \d]{3} [-+|] |-->|\w+/\S+: )", " ", screen)
-    rows = re.split(r"\n(?! {12})", unwrapped)
+    """Return the errors of a first screen with their edits and their advice, and the exit code."""
+    rows = re.split(r"\n(?! {9}|[ \d]{5} [-+|] )", screen)
     return "".join(f"{row}\n" for row in rows if row.strip().startswith(HEADINGS))
 
 

@@ -139,7 +139,8 @@ def test_the_second_of_two_is_refused(capsys: pytest.CaptureFixture[str], text: 
     write("web.yaml", text)
 
     assert main(["check", "-f", "web.yaml", "--event", "container-crash", "--cores", "1"]) == 2
-    assert capsys.readouterr().out.startswith(f"NOT READ  web.yaml:{line}\n")
+    first_error = " ".join(capsys.readouterr().out.split()).partition("]: ")[2]
+    assert first_error.startswith(f"web.yaml:{line} ")
 
 
 @pytest.mark.parametrize("text", ["", "# nothing\n---\n# here\n", "---\n...\n", "\ufeff", "null\n"])  # fmt: skip

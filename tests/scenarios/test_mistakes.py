@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 import json
+import re
 import shutil
 from pathlib import Path
 from typing import Any
@@ -59,9 +60,10 @@ def test_a_dead_service_fails_before_the_table(command: str) -> None:
     flawed, mended = run([WEB, TYPO], command=command), run([WEB, service()], command=command)
 
     assert (flawed.code, mended.code, mistakes_of(mended)) == (1, 0, [])
-    assert "MISTAKE wrong-selector Service/web at app.yaml:3" in flawed.said.partition(" container-crash ")[0]
-    assert "fix Make the selector match" in flawed.said
-    assert flawed.said.endswith("exit code 1: the manifests have a MISTAKE")
+    above = re.split(r"(?m)^ +container-crash\b", flawed.out)[0]
+    assert above != flawed.out
+    assert all(each in above for each in ("error[wrong-selector]", "app.yaml:3", "Make the selector match"))
+    assert flawed.data["conclusion"] == "mistake"
 
 
 def test_other_questions_get_no_mistakes() -> None:
@@ -164,8 +166,7 @@ def test_only_new_ones_fail_a_change() -> None:
     new, old = run([WEB, TYPO], old=[WEB, service()]), run([CART, WEB, TYPO], old=[WEB, TYPO])
 
     assert (new.code, old.code) == (1, 0)
-    assert "1 new finding" in new.said
-    assert "MISTAKE" not in old.said
+    assert (new.diagnostics, old.diagnostics) == ([("error", "wrong-selector")], [])
 
 
 def test_a_refused_update_fails() -> None:
@@ -284,7 +285,7 @@ def test_against_an_older_baseline_they_only_warn() -> None:
     again = run([WEB, TYPO], "--baseline=base.json --strict")
 
     assert (found.code, again.code) == (0, 0)
-    assert "WARNING wrong-selector" in found.said
+    assert (found.diagnostics, again.diagnostics) == ([("warning", "wrong-selector")], [])
     assert ("Write the baseline again" in found.said, "Write the baseline again" in again.said) == (True, False)
 
 
@@ -322,7 +323,7 @@ def test_in_a_test(search: Any) -> None:
     def searched(*objects: Object) -> None:
         search(system_from(manifests=[*objects], events="container-crash"), bounds=Bounds(seconds=600))
 
-    with pytest.raises(PropertyFailed, match=r"MISTAKE +wrong-selector +Service/web"):
+    with pytest.raises(PropertyFailed, match=r"error\[wrong-selector]: Service web"):
         searched(WEB, TYPO)
     searched(WEB, with_metadata(TYPO, annotations=said(accept="wrong-selector")))
     with pytest.warns(SpecWarning, match="fixed-version: Deployment/cart has a version"):

@@ -59,9 +59,7 @@ def test_newer_nodes_limit_a_proof() -> None:
 
     assert found.code == 0
     assert [each["code"] for each in found.data["cells"][0]["limits"]] == ["unmodelled-version"]
-    assert (
-        f"run Kubernetes {NEXT}, which is not modelled. The check uses the nearest version, 1.{NEWEST}" in found.screen
-    )
+    assert all(each in found.screen.partition("Caveats")[2] for each in (NEXT, f"1.{NEWEST}"))
     assert checked(mended, workers(NEXT), UPGRADE, "--strict").code == 3
     assert not limits_of(checked(mended, workers(NEXT), UPGRADE, f"--set=kubernetes_version=1.{NEWEST}"))
 
@@ -75,7 +73,7 @@ def test_newer_nodes_are_named_without_events(command: str, capsys: pytest.Captu
 
     Path("nodes.yaml").write_text(as_text(*workers(NEXT)))
     assert main(words) == 0
-    assert f"run Kubernetes {NEXT}" in " ".join(capsys.readouterr().out.split())
+    assert f"Kubernetes {NEXT}" in " ".join(capsys.readouterr().out.split())
 
     Path("nodes.yaml").write_text(as_text(*workers("1.24")))
     assert main(words) == 2

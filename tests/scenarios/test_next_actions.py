@@ -61,7 +61,7 @@ def test_overlaps_have_the_names_of_their_events() -> None:
 
 
 @pytest.mark.parametrize(
-    ("command", "files"), [("check --try-fixes=auto", ["a.html"]), ("drill --write-fixes=out", ["a.md", "a.html"])]
+    ("command", "files"), [("check --try-fixes=auto -v", ["a.html"]), ("drill --write-fixes=out", ["a.md", "a.html"])]
 )
 def test_recreate_is_shown_as_two_diffs(command: str, files: list[str]) -> None:
     """The second diff removes what the first one adds, and no file is written that skips the first step."""
@@ -93,7 +93,7 @@ def test_the_two_steps_as_values_of_a_chart() -> None:
     Path("chart/templates/web.yaml").write_text(web.replace(" VALUE", "\n    {{- toYaml .Values.update | nindent 4 }}"))
     Path("chart/templates/disk.yaml").write_text(as_text(*WITH_DISK[1:]))
 
-    said = run_on("check --event=rollout -f chart").screen
+    said = run_on("check --event=rollout -v -f chart").screen
 
     first, second = said.partition(FIRST_STEP)[2].split(SECOND_STEP)
     assert f"+ update: {{{NO_SURGE}}}" in first
@@ -115,7 +115,7 @@ def test_a_wait_has_advice_and_a_command_that_fails(event: str, objects: list[An
     Path("nodes.yaml").write_text(as_text(*(node(f"worker-{n}", labels={ZONE: z}) for n, z in enumerate("ab", 1))))
     options = f"--event {event} --nodes=nodes.yaml"
 
-    ran = run_on(f"check {options} --json=a.json", *objects)
+    ran = run_on(f"check {options} -v --json=a.json", *objects)
 
     [cell] = json.loads(Path("a.json").read_text())["cells"]
     assert (ran.code, bool(cell["excuse"]), advice in ran.screen) == (0, True, True)

@@ -75,10 +75,11 @@ def test_a_part_says_what_it_leaves_to_others() -> None:
     words = ("k8s.yaml", "--property=replicas-converge")
     first, idle = run_command(*CHECK, *words, "--part=1/2"), run_command(*CHECK, *words, "--part=3/3")
 
-    assert "part      1 of 2, with 1 of 2 searches; the other parts do the rest" in first.out
+    assert "1 of 2, with 1 of 2 searches; the other parts do the rest" in first.out
     assert (first.data["part"], len(first.data["properties"])) == ("1/2", 1)
     assert (idle.code, idle.data["properties"]) == (0, [])
-    assert idle.out.startswith("part 3 of 3, with nothing to do: there are 2 searches\n")
+    assert idle.data["conclusion"] == "idle-part"
+    assert "3 of 3, with nothing to do: there are 2 searches" in idle.screen
 
 
 @pytest.mark.slow
@@ -104,7 +105,8 @@ def test_findings_of_earlier_parts() -> None:
         Path("run.json").rename(f"{number}.json")
     ran = run_command(*CHECK, *words, "--baseline=1.json", "--baseline=2.json", "--part=1/1")
 
-    assert (ran.code, ran.out.splitlines()[0]) == (0, "Nothing changed since 1.json, 2.json: 1 finding.")
+    assert (ran.code, ran.data["conclusion"]) == (0, "expected")
+    assert "Nothing changed since 1.json, 2.json: 1 finding." in ran.screen
 
 
 @pytest.mark.parametrize(

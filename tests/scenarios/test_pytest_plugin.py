@@ -257,7 +257,7 @@ def test_what_is_not_drilled_is_a_test_too(pytester: pytest.Pytester) -> None:
         "apiVersion: k8s.keycloak.org/v2alpha1\nkind: Keycloak\nmetadata: {name: login}\n---\n"
         "apiVersion: apps/v1\nkind: Deployment\nmetadata: {name: db}\nspec: {replicas: -1}\n"
     )
-    done = run(pytester, "-v", "-k", "not crash")
+    done = run(pytester, "-v", "-k", "not crash and not conclusion")
 
     done.assert_outcomes(failed=1, skipped=1)
     done.stdout.fnmatch_lines(["*::refused[[]Deployment/db] FAILED*", "*::left-out[[]Keycloak/login] SKIPPED*"])

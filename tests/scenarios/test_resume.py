@@ -136,7 +136,7 @@ def test_an_ended_check_is_told_again(manifests: Path, capsys: pytest.CaptureFix
     manifests.write_text(f"{workload('web')}# as it was\n")
 
     assert main([*GROUPS, "--property", "replicas-converge", "--resume", "kept"]) == 0
-    assert "PROVED      1 property: replicas-converge" in capsys.readouterr().out
+    assert "PROVED: replicas-converge" in capsys.readouterr().out
 
 
 @pytest.mark.parametrize(

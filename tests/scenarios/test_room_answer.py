@@ -1,8 +1,7 @@
-"""The first sentence of a report about described nodes claims nothing that a cell contradicts."""
+"""The answer about the loss of a described node claims nothing that a cell contradicts."""
 
 from __future__ import annotations
 
-import re
 from pathlib import Path
 
 import pytest
@@ -19,80 +18,65 @@ WEB = asking("web", 1)
 DB = asking("db", "100m", kind="StatefulSet", serviceName="db")
 PAIR = [asking("web"), asking("mail")]
 YES = "You can lose any one of 2 workers"
-UNKNOWN = "It is not known whether you can lose any one of 2 workers, because "
-SHORT = "Losing a worker can leave 1 pod without a node. The cluster needs at least one more node like node-1"
-NO = "It is not safe to lose one of 2 workers, because "
+ROLLOUT = asking("web", 1, kind="Rollout") | {"apiVersion": "argoproj.io/v1alpha1"}
 
 CASES = {
-    "proved": ([WEB], [], "yes", YES, ""),
-    "shortage": (PAIR, [], "no", f"{SHORT}.", ""),
-    "accepted": (PAIR, ["--accept=unschedulable"], "no", SHORT, "(accepted or known)."),
-    "another cause": ([workload(replicas=2, pod=apart())], [], "no", NO, "Deployment/web"),
-    "one may wait": ([WEB, DB], [], "yes, but", YES, "but StatefulSet/db may wait until the worker returns."),
-    "all may wait": (
-        [DB],
-        [],
-        "no",
-        "After the loss of a worker, StatefulSet/db may wait until the worker returns.",
-        "",
-    ),
-    "a bare pod": ([WEB, bare_pod("tool")], [], "yes, but", YES, "but nothing replaces Pod/tool."),
-    "a caveat": (
-        [asking("web", 1, kind="Rollout") | {"apiVersion": "argoproj.io/v1alpha1"}],
-        [],
-        "yes, but",
-        YES,
-        "caveats",
-    ),
-    "a mistake": ([WEB, service(selector={"app": "wbe"})], [], "yes", YES, "but the manifests have a MISTAKE."),
+    "proved": ([WEB], [], "yes", 0, YES),
+    "shortage": (PAIR, [], "no", 1, "like node-1"),
+    "accepted": (PAIR, ["--accept=unschedulable"], "no", 0, "(accepted or known)"),
+    "another cause": ([workload(replicas=2, pod=apart())], [], "no", 1, "anti-affinity"),
+    "one may wait": ([WEB, DB], [], "yes, but", 0, "db (StatefulSet)"),
+    "all may wait": ([DB], [], "no", 0, "--strict"),
+    "a bare pod": ([WEB, bare_pod("tool")], [], "yes, but", 0, "tool"),
+    "a caveat": ([ROLLOUT], [], "yes, but", 0, "Argo Rollouts"),
+    "a mistake": ([WEB, service(selector={"app": "wbe"})], [], "yes", 1, "error[wrong-selector]"),
     "another event": (
         [WEB, budget(minAvailable=1)],
         ["--event=worker-lost", "--event=upgrade"],
         "yes",
-        YES,
-        "but upgrade is REFUTED.",
+        1,
+        "error[eviction-refused]",
     ),
-    "some rows": ([WEB, asking("mail", 0)], ["--workload=web"], "yes, but", "For the ", "any one of 2 workers."),
-    "a part": ([WEB], ["--part=1/2"], "yes, but", "For the 1 workload of this run, you can lose", ""),
-    "undetermined": ([WEB], ["--bound=states=2"], "unknown", UNKNOWN, "no answer for Deployment/web."),
-    "not read": ([WEB, workload("mail", replicas="x")], [], "unknown", UNKNOWN, "NOT READ."),
-    "another property": ([WEB, service()], ["--property=endpoints-eventually-right"], "unknown", UNKNOWN, "come back."),
-    "a refuted property": ([WEB, service()], ["--property=service-available"], "no", NO, "service-available"),
-    "named faults": (PAIR, ["--fault=crash-container=1"], "no", "With the faults and actions that you have named", ""),
-    "not asked": ([WEB], ["--event=container-crash"], "not asked", "The loss of a worker was not checked. ", ""),
+    "some rows": ([WEB, asking("mail", 0)], ["--workload=web"], "yes, but", 0, "of this run"),
+    "a part": ([WEB], ["--part=1/2"], "yes, but", 0, "of this run"),
+    "undetermined": ([WEB], ["--bound=states=2"], "unknown", 3, "error[no-answer]"),
+    "not read": ([WEB, workload("mail", replicas="x")], [], "unknown", 2, "spec.replicas"),
+    "another property": ([WEB, service()], ["--property=endpoints-eventually-right"], "unknown", 0, "recovery"),
+    "a refuted property": ([WEB, service()], ["--property=service-available"], "no", 1, "service-available"),
+    "named faults": (PAIR, ["--fault=crash-container=1"], "no", 1, "that you have named"),
+    "not asked": ([WEB], ["--event=container-crash"], "not asked", 0, "--event worker-lost"),
 }
+"""The objects, the options, the answer, the exit code, and what the screen names as the reason."""
 
 
 @pytest.mark.parametrize("name", CASES)
 def test_sentence(name: str) -> None:
     """The screen and the JSON have the answer that the cells allow."""
-    objects, words, answer, start, further = CASES[name]
+    objects, words, answer, code, reason = CASES[name]
 
     ran = checked(objects, nodes(2), *words)
 
-    text = ran.data["room"]["text"]
-    assert text.startswith(start)
-    assert further in text
-    assert ran.data["room"]["can_lose_a_worker"] == answer
-    assert ran.screen.startswith(re.sub(r"\b[A-Z]\w+/", "", text))  # with short names
+    sentence = ran.data["room"]["text"].partition(". ")[0]
+    assert (ran.data["room"]["can_lose_a_worker"], ran.code) == (answer, code)
+    assert sentence.startswith(("You can lose", "For the")) == answer.startswith("yes")
+    assert " ".join(ran.out.splitlines()[1:]).startswith(sentence)
+    assert reason in ran.screen
 
 
 def test_it_comes_first_everywhere() -> None:
-    """The full report and the page begin with it, too, and say that only the manifests' pods were counted."""
-    screen = checked([WEB], nodes(2), "-v", "--html=out.html").screen
+    """The full report and the page have it at the top, too, and only the manifests' pods are said to be counted."""
+    ran = checked([WEB], nodes(2), "-v", "--html=out.html")
 
-    assert screen.startswith(YES)
-    assert " only the " in screen.partition("properties")[0].lower()
-    assert f'"headline":"{YES}' in Path("out.html").read_text()
+    assert ran.out.splitlines()[1].startswith(YES)
+    assert "only the 1 pod" in ran.screen
+    assert f'"subtitle":"{YES}' in Path("out.html").read_text()
 
 
 def test_the_margin_holds() -> None:
     """The margin is on the screen and in the JSON, and the pods recover with that much more."""
     ran = checked([asking("web", "800m"), asking("mail", "800m")], nodes(2))
 
-    assert ran.screen.startswith(
-        f"{YES}, even if resource requests grow by 25%. The capacity check counts only the 2 pods of the manifests"
-    )
+    assert "25%" in ran.out.splitlines()[1]
     assert ran.data["room"]["margin"] == {"percent": 25, "in_every_placement": True}
     assert [checked([asking("web", cpu), asking("mail", cpu)], nodes(2)).code for cpu in (1, "1040m")] == [0, 1]
 
@@ -124,7 +108,9 @@ def test_room_from_one_placement_is_no_plain_yes() -> None:
 
     ran = checked(objects, nodes(3))
 
-    assert ran.screen.startswith("You can lose any one of 3 workers while the pods are where the dump shows them")
+    assert ran.out.splitlines()[1].startswith(
+        "You can lose any one of 3 workers while the pods are where the dump shows them"
+    )
     assert ran.data["room"]["can_lose_a_worker"] == "yes, but"
 
 
@@ -132,16 +118,16 @@ def test_a_single_worker() -> None:
     """No pod has to recover without the only worker, which is no reason to say yes."""
     ran = checked([WEB, workload("agent", kind="DaemonSet")], nodes(1))
 
-    assert ran.code == 1
-    assert ran.screen.startswith("You cannot lose your only worker")
+    assert (ran.code, ran.data["room"]["can_lose_a_worker"]) == (1, "no")
+    assert "only worker" in ran.out.splitlines()[1]
 
 
 def test_a_random_search_says_no_yes() -> None:
     """`explore` finds a shortage, but proves no room."""
-    assert checked(PAIR, nodes(2), "--examples=2", command="explore").screen.startswith(SHORT)
-    assert checked([WEB], nodes(2), "--examples=2", command="explore").screen.startswith(
-        f"{UNKNOWN}only random scenarios"
-    )
+    short, roomy = (checked(each, nodes(2), "--examples=2", command="explore").data for each in (PAIR, [WEB]))
+
+    assert [each["room"]["can_lose_a_worker"] for each in (short, roomy)] == ["no", "unknown"]
+    assert [each["like"] for each in short["shortages"]] == ["node-1"]
 
 
 def test_an_interrupted_check_says_no_yes(monkeypatch: pytest.MonkeyPatch) -> None:
@@ -154,7 +140,7 @@ def test_an_interrupted_check_says_no_yes(monkeypatch: pytest.MonkeyPatch) -> No
 
     monkeypatch.setattr(proving._Simulations, "of", interrupted)
 
-    assert checked([WEB], nodes(2)).screen.startswith(UNKNOWN)
+    assert checked([WEB], nodes(2)).data["room"]["can_lose_a_worker"] == "unknown"
 
 
 def test_assumed_nodes_get_no_sentence(capsys: pytest.CaptureFixture[str]) -> None:
@@ -163,5 +149,5 @@ def test_assumed_nodes_get_no_sentence(capsys: pytest.CaptureFixture[str]) -> No
 
     main(["check", "-f", "app.yaml", "--event=worker-lost", "--cores=1", "--json=out.json"])
 
-    assert capsys.readouterr().out.startswith("PROVED")
+    assert "can lose" not in capsys.readouterr().out
     assert '"room"' not in Path("out.json").read_text()

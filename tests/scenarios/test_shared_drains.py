@@ -175,6 +175,6 @@ def test_a_bound_comes_before_the_sentences() -> None:
     """The row `searched` joins the sentences about the drain with the bound that has stopped the search of api."""
     own = [asking("web", "1500m"), asking("mail", "1500m")]
 
-    found = upgraded([*own, workload("api", replicas=3), budget("api")], "--bound=states=40")
+    found = upgraded([*own, workload("api", replicas=3), budget("api")], "--bound=states=40", "-v")
 
-    assert "(incomplete: the bound of 40 states. A pod may not fit on any node" in found.screen
+    assert "the bound of 40 states. A pod may not fit on any node" in found.screen

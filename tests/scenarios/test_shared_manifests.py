@@ -156,6 +156,7 @@ def test_an_alarm_names_the_field(tmp_path, capsys):
     main(["check", "-f", str(file), "--workers=2", *no_faults, "--property=replicas-converge", "--cores=1"])
     text = " ".join(capsys.readouterr().out.split())
 
-    assert "REFUTED replicas-converge Deployment/argocd-redis-ha-haproxy, StatefulSet/argocd-redis-ha-server" in text
+    assert text.count("error[") == 1
+    assert all(f"argocd-redis-ha-{each}" in text.partition("-->")[0] for each in ("haproxy", "server"))
     assert re.search(r"podAntiAffinity: \d+ - requiredDuringSchedulingIgnoredDuringExecution", text)
     assert "With these changes, replicas-converge is PROVED" in text

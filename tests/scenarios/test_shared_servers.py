@@ -47,7 +47,7 @@ def test_a_needed_server_is_the_exception() -> None:
 
     assert (found.code, cell_of(found)) == (0, ("PROVED, but", ["control-plane-node"]))
     assert found.data["room"]["can_lose_a_worker"] == "yes, but"
-    assert "server-1" in found.screen.partition(". ")[0]
+    assert "server-1" in found.screen.partition("Caveats")[2]
     assert checked([WEB], cluster, "--strict").code == 3
     assert (full.code, input_limits(full)) == (1, ["control-plane-node"])
 
@@ -98,14 +98,14 @@ def test_the_only_node_needs_no_search(cluster: list[Object]) -> None:
 
 @pytest.mark.parametrize(("replicas", "words", "code"), [(1, [], 0), (2, [], 1), (1, ["--bound=states=2"], 3)])
 def test_an_unmodelled_version_qualifies_no_row(replicas: int, words: list[str], code: int) -> None:
-    """It stands in the heading and in the last line, whatever the verdict."""
+    """It stands once among the caveats, whatever the verdict."""
     cluster = [dumps.changed(each, "status", nodeInfo={"kubeletVersion": "v1.99.0"}) for each in nodes(2)]
 
     found = checked([asking("web", replicas=replicas)], cluster, "--html=out.html", *words)
 
     page = Path("out.html").read_text()
     assert (found.code, input_limits(found)) == (code, ["unmodelled-version"])
-    assert [each.count("Kubernetes 1.99") for each in found.screen.split("exit code")] == [1, 1]
+    assert [each.count("Kubernetes 1.99") for each in found.screen.split("Caveats:")] == [0, 1]
     assert "Kubernetes 1.99" in page
     assert "PROVED, but" not in found.screen + page
 

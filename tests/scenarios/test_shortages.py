@@ -28,7 +28,7 @@ def test_one_finding_with_a_fix_that_works() -> None:
     """Two workloads share one finding, and the node that its trial adds really mends the cluster."""
     ran = checked(PAIR, nodes(2, "main"), TRY, "--html=out.html")
 
-    assert (ran.code, ran.screen.count("REFUTED replicas-converge")) == (1, 1)
+    assert (ran.code, ran.diagnostics) == (1, [("error", "unschedulable")])
     assert "fix Add 1 node like main-1 to the pool main. tried With this change" in ran.screen
     assert "replicas-converge is PROVED for web and mail" in ran.screen
     assert "lower" not in ran.screen.lower()
@@ -44,11 +44,9 @@ def test_the_number_of_nodes_is_found() -> None:
     """The pods need one more node to start, and a second one to survive a loss."""
     pods = [asking("web", replicas=3)]
 
-    screen = checked(pods, nodes(2), TRY).screen
+    [shortage] = checked(pods, nodes(2), TRY).data["shortages"]
 
-    assert screen.startswith(
-        "Even before a worker is lost, 1 pod may not fit on any node. The cluster needs 2 more nodes like"
-    )
+    assert (shortage["events"], shortage["enough"]) == ([], [{"like": "node-1", "number": 2}])
     assert [checked(pods, nodes(count)).code for count in (3, 4)] == [1, 0]
 
 
@@ -58,7 +56,6 @@ def test_a_trial_that_is_cut_short_gives_a_lower_bound(monkeypatch: pytest.Monke
 
     screen = checked([asking("web", replicas=3)], nodes(2, "a"), TRY).screen
 
-    assert "The pool a needs at least 2 more nodes like a-1" in screen
     assert "fix Add 2 nodes like a-1 to the pool a. tried This change could not be tried: no time" in screen
 
 
@@ -80,7 +77,8 @@ def test_pools_stay_apart() -> None:
 
     found = {each["pool"]: (each["objects"], each["like"]) for each in ran.data["shortages"]}
     assert found == {"main": (["Deployment/web"], "main-1"), "gpu": (["Deployment/train"], "gpu-1")}
-    assert "There is another finding." in ran.screen
+    assert ran.diagnostics == [("error", "unschedulable")] * 2
+    assert [("main-1" in each, "gpu-1" in each) for each in ran.details("fix")] == [(True, False), (False, True)]
 
 
 def test_a_new_node_has_its_daemons() -> None:
@@ -114,7 +112,7 @@ def test_a_group_that_is_searched_alone_shows_the_real_nodes() -> None:
 
     screen = checked([asking("web", replicas=2)], workers).screen
 
-    assert screen.startswith("Losing a worker of the pool main")
+    assert "pool main" in screen
     assert "with 0.5 of 2.5 cores free" in screen
 
 
@@ -122,7 +120,7 @@ def test_no_node_helps_a_pod_that_is_too_large() -> None:
     """More nodes of the same size are no advice for a pod that is larger than each."""
     ran = checked([asking("web", 3)], nodes(2))
 
-    assert "No node that web may use has enough CPU left" in ran.screen
+    assert ran.data["shortages"][0]["resources"] == ["cpu"]
     assert "Lower spec.template.spec.containers[].resources.requests.cpu" in ran.screen
     assert ran.data["shortages"][0]["like"] == ""
 
@@ -164,7 +162,7 @@ def test_a_drain_that_waits_for_room() -> None:
     """A budget that waits for a pod without room belongs to the shortage."""
     ran = checked([asking("web", 1, 4), budget()], nodes(2), "--event=upgrade", TRY)
 
-    assert len(ran.data["shortages"]) == ran.screen.count(" expected ") == 1
+    assert len(ran.data["shortages"]) == len(ran.diagnostics) == 1
     assert ran.data["shortages"][0]["enough"] == [{"like": "node-1", "number": 1}]
 
 

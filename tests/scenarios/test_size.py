@@ -2,7 +2,6 @@
 
 from __future__ import annotations
 
-import re
 from pathlib import Path
 
 import pytest
@@ -59,8 +58,9 @@ def test_a_large_search_passes_without_a_proof(check):
 
     assert run.code == run.data["exit_code"] == 0
     assert [run.cell("web", "rollout")["shown"], run.cell("cart", "rollout")["shown"]] == ["simulated", "PROVED"]
-    assert re.match(r'PROVED \d+ propert\w+, except where the table shows "simulated"', run.screen)
-    assert run.screen.endswith("exit code 0: no counterexample was found; 1 result was only simulated")
+    assert run.data["conclusion"] == "none-found"
+    assert "without a full proof" in run.out.splitlines()[0]
+    assert run.screen.endswith("1 result was only simulated")
     assert [each["object"] for each in run.data["properties"]] == ["Deployment/cart"]
     assert [each["object"] for each in run.data["not_checked"]] == ["Deployment/web"]
 
@@ -177,11 +177,12 @@ def test_a_simulation_without_an_end_passes_nothing(check, monkeypatch):
 
 
 @pytest.mark.slow
-def test_the_first_line_names_a_property_that_only_some_cells_prove(check):
+def test_the_heading_names_a_property_that_only_some_cells_prove(check):
     """A drain is about nodes, so the property has no verdict of its own."""
     run = check("--event upgrade --property drain-is-not-blocked", workload(replicas=8), SMALL, budget())
 
-    assert '1 property, except where the table shows "simulated", with the caveats below: drain-is-not' in run.screen
+    assert [run.cell(name)["shown"] for name in ("web", "cart")] == ["simulated", "PROVED"]
+    assert all(each in run.out.partition("\n\n")[0] for each in ("without a full proof", "drain-is-not-blocked"))
 
 
 @pytest.mark.slow
@@ -192,7 +193,7 @@ def test_a_fix_whose_cell_is_simulated_is_still_one(check, monkeypatch):
 
     run = check("--event rollout --event worker-lost --workers 3", workload(replicas=3, pod=apart()))
 
-    assert "fix Deployment/web: Stop an old pod before a new pod starts:" in run.screen
+    assert "maxSurge" in run.details("fix")[0]
     assert "not decided: only simulated, because the search is large. However," in run.screen
     assert "However, replicas-converge is still REFUTED after worker-lost." in run.screen
 

@@ -62,6 +62,10 @@ class Ran:
         """The level and the code of each diagnostic of `check` or `explore` on a cluster."""
         return [(each["level"], each["code"]) for each in self.data["diagnostics"]]
 
+    def details(self, label: str) -> list[str]:
+        """Return the texts that have a label, such as `fix`, in all these diagnostics."""
+        return [row["text"] for each in self.data["diagnostics"] for row in each["details"] if row["label"] == label]
+
     def cell(self, name: str = "web", event: str = "") -> Any:
         """Return the cell of the workload with a bare name, by default under the first event."""
         own = (each for each in self.data["cells"] if each["workload"].endswith(f"/{name}"))
