@@ -9,11 +9,15 @@ import time
 import pytest
 
 from clusterproof.checker.reports.terminal import progress
-from clusterproof.checker.reports.terminal.progress import ProgressLine
+from clusterproof.checker.reports.terminal.progress import CAPACITY_SECONDS, PATIENCE_SECONDS, ProgressLine
+from clusterproof.checker.results.capacity import Capacity, Fit, Loss
 from clusterproof.checker.results.result import PropertyResult
 from clusterproof.checker.results.verdict import Verdict
 from clusterproof.checker.search.shared.search_options import Progress
 from clusterproof.checker.stages import stage
+
+FINDING = PropertyResult(name="converges", verdict=Verdict.REFUTED)
+LOSS = Loss(name="n1", nodes=("n1",), pool="", fit=Fit.NO, left={}, without_room=("web",))
 
 
 class Screen(io.StringIO):
@@ -131,3 +135,55 @@ def test_a_log_gets_long_stages_at_once() -> None:
     line.tasks("simulations", 0, 9)
 
     assert log.getvalue() == "reading 25 MiB, 0 s\n"
+
+
+def test_a_log_gets_an_early_finding_during_simulations(clock: list[float]) -> None:
+    """Without a terminal, a finding is announced once when the check gets long, even if no search runs any more."""
+    log, counts = io.StringIO(), []
+    line = ProgressLine(log)
+    line.note_refuted([FINDING])
+
+    for done in range(3):
+        clock[0] = PATIENCE_SECONDS + done
+        line.tasks("simulations", done, 9)
+        counts.append(log.getvalue().count(FINDING.name))
+
+    assert counts == [0, 1, 1]
+
+
+@pytest.mark.parametrize(("seconds", "count"), [(PATIENCE_SECONDS, 0), (PATIENCE_SECONDS + 1, 1)])
+def test_a_log_gets_a_late_finding_at_once(clock: list[float], seconds: float, count: int) -> None:
+    """In a long check, a finding does not wait for the next report of progress, and is not repeated."""
+    log = io.StringIO()
+    line = ProgressLine(log)
+    clock[0] = seconds
+
+    for _ in range(2):
+        line.note_refuted([FINDING])
+        assert log.getvalue().count(FINDING.name) == count
+
+
+@pytest.mark.parametrize("is_asked", [True, False])
+@pytest.mark.parametrize(
+    ("found", "ended", "expected"),
+    [
+        (0, CAPACITY_SECONDS, (0, 0)),
+        (0, CAPACITY_SECONDS + 1, (0, 1)),
+        (CAPACITY_SECONDS + 1, CAPACITY_SECONDS + 2, (1, 1)),
+    ],
+    ids=["a short check", "an early count", "a late count"],
+)
+def test_a_log_gets_capacity_only_after_a_while(
+    clock: list[float], found: float, ended: float, expected: tuple[int, int], is_asked: bool
+) -> None:
+    """Without a terminal, the capacity for an asked event is announced once, and not in a short check."""
+    log = io.StringIO()
+    line = ProgressLine(log)
+    clock[0] = found
+    line.capacity(Capacity(event="worker-lost", unit="node", is_drain=False, losses=(LOSS,), is_asked=is_asked))
+    at_once = log.getvalue().count(LOSS.name)
+    clock[0] = ended
+    line.search(step(1))
+    line.close()
+
+    assert (at_once, log.getvalue().count(LOSS.name)) == (expected if is_asked else (0, 0))
