@@ -12,6 +12,8 @@ import pytest
 from attrs import evolve
 from hypothesis import given
 from hypothesis import strategies as st
+from support.harness.commands import run_on
+from support.kubernetes.builder import budget, ingress, service, thing, workload
 
 from clusterproof import Claims, Component, Map, System, always, claim, require, state
 from clusterproof.checker.check import check_system
@@ -26,7 +28,9 @@ from clusterproof.checker.render.state_graph import state_graph_dot
 from clusterproof.checker.render.text import trace_text
 from clusterproof.checker.reports.conclusion.expected import ExpectedFindings
 from clusterproof.checker.reports.conclusion.report_data import ReportData
+from clusterproof.checker.reports.diagnostics.of_checks import check_diagnostics
 from clusterproof.checker.reports.files.evidence_files import Evidence, write_evidence
+from clusterproof.checker.reports.terminal.cluster_screen import cluster_screen
 from clusterproof.checker.reports.terminal.details import details
 from clusterproof.checker.reports.terminal.first_screen import first_screen
 from clusterproof.checker.reports.terminal.layout import Terminal
@@ -158,7 +162,8 @@ def nothing_moves(board: Board) -> Claims:
     )
 
 
-def test_a_check_with_hostile_names(tmp_path: Path) -> None:
+@pytest.mark.parametrize("is_cluster", [False, True], ids=["specification", "cluster"])
+def test_a_check_with_hostile_names(tmp_path: Path, is_cluster: bool) -> None:
     """The report and all files of a check are harmless, even if the system has hostile names."""
     pieces = [PieceId(piece) for piece in PIECES if "\ud800" not in piece]
     start = Board(moved=Map(dict.fromkeys(pieces, False)))
@@ -166,24 +171,47 @@ def test_a_check_with_hostile_names(tmp_path: Path) -> None:
     result = check_system(evolve(system, bounds=evolve(system.bounds, depth=1)))
     evidence: Evidence = write_evidence(result.traces, tmp_path)
     subject = Subject(
-        title=system.name, request=Request(target="x:\x1b[31m"), system=system, facts=(("system", system.name),)
+        title=system.name,
+        request=Request(target="x:\x1b[31m"),
+        system=system,
+        facts=(("system", system.name),),
+        scope=system.name,
+        is_cluster=is_cluster,
     )
     outcome = ReportData(
         subject=subject,
-        result=result,
         evidence=evidence,
-        exit_code=1,
         terminal=Terminal(),
         judgement=ExpectedFindings(earlier={}).judge(result, subject),
     )
 
-    assert_printable(first_screen(outcome))
-    assert_printable(details(outcome))
+    diagnostics = check_diagnostics(outcome) if is_cluster else []
+
+    assert_printable(cluster_screen(outcome, diagnostics, "") if is_cluster else first_screen(outcome))
+    assert_printable(details(outcome, diagnostics, ""))
     assert result.traces
     for path in evidence.files:
         assert re.fullmatch(r"[A-Za-z0-9._-]+", path.name)
         if path.suffix in (".json", ".md", ".dot"):
             assert_printable(path.read_text(encoding="utf-8"))
+
+
+@pytest.mark.usefixtures("in_empty_folder")
+@pytest.mark.parametrize("options", ["--event=upgrade", "--event=upgrade --strict -v", "--property=service-available"])
+def test_manifests_with_hostile_names(options: str) -> None:
+    """Terminal codes in manifests and in the names of their files reach neither the screen nor the comment."""
+    name = "evil\x1b[2J\x9b2J\u202e\r\x07"
+    web = workload(replicas=1, container={name: 1}, pod={"schedulerName": name})
+    others = [workload(name), thing(f"Gadget{name}", name, "example.com/v1"), ingress()]
+    file = Path("evil\u202e.yaml")
+    file.write_text("\n---\n".join(map(json.dumps, [web, service(), budget(maxUnavailable=0), *others])))
+
+    ran = run_on(f"check -f {file} {options} --comment=comment.md")
+
+    assert ran.data["findings"]
+    for text in (ran.out + ran.err, Path("comment.md").read_text(encoding="utf-8")):
+        assert "evil" in text
+        assert_printable(text)
 
 
 @pytest.mark.skipif(not renderers(), reason="needs Graphviz or graphviz-pure")
