@@ -108,4 +108,4 @@ def test_a_large_cluster_names_the_missing_moments(bound, most, hanging, tmp_pat
     ran = check(tmp_path, *hanging)
     (answer,) = ran.data["properties"]
     assert answer["verdict"] == "PROVED"
-    assert "assumed   Faults and commands are tried on a workload only at the moments" in ran.out
+    assert "--slicing off" in ran.screen.partition("Assumed:")[2]

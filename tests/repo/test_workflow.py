@@ -367,7 +367,7 @@ def test_from_init_to_the_fix(checkout: Checkout, tmp_path: Path, monkeypatch: p
     commit(repository, cart=as_text(app("cart", {"image": "cart:2"}, replicas=1)))
     assert pushed(checkout, repository, sound) == ({"drill": 0, "check": 0}, [])
     assert "Older findings" in (tmp_path / "clusterproof-comment.md").read_text()  # released workflows post these
-    assert "no new finding" in (tmp_path / "clusterproof-check-comment.md").read_text()
+    assert "PASSED" in (tmp_path / "clusterproof-check-comment.md").read_text()
 
     commit(repository, budget=as_text(budget(minAvailable=1)))
     codes, (comment,) = pushed(checkout, repository, sound)

@@ -104,7 +104,7 @@ def test_pods_on_the_stopped_node_are_named(check):
     ran = check(app(pod={"tolerations": [{"operator": "Exists"}]}), NO_CRASH)
 
     assert ran.code == 0
-    assert "Pods of web need not survive on a stopped control-plane node" in ran.out
+    assert {"web", "control-plane"} <= set(ran.screen.partition("Assumed:")[2].split())
 
 
 @pytest.mark.slow

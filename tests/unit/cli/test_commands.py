@@ -20,7 +20,7 @@ Command = Callable[..., Any]
 RUN_KEYS = {
     "version", "exit_code", "engine", "exhaustive", "timing", "states", "transitions", "stuttering", "depth", "seconds",
     "peak_mib", "chance_missed", "reductions", "assumptions", "explorations", "not_checked", "properties", "findings",
-    "audit", "incomplete", "interrupted",
+    "audit", "incomplete", "interrupted", "conclusion",
 }  # fmt: skip
 
 

@@ -179,7 +179,7 @@ def test_an_incomplete_drill_says_so_in_every_file(
     assert notified == json.loads(Path("r.json").read_text())["incomplete"] != []
     assert ET.parse("r.xml").find(f".//testcase[@name='{case}") is not None
     assert '"headline":"Incomplete. ' in Path("r.html").read_text("utf-8")
-    assert "the result is incomplete" in Path("summary.md").read_text()
+    assert ("no answer" if code else "incomplete") in Path("summary.md").read_text().splitlines()[0]
 
 
 @pytest.mark.slow

@@ -14,7 +14,8 @@ from clusterproof.checker.inputs.targets.request import Request
 from clusterproof.checker.inputs.targets.subject import Subject
 from clusterproof.checker.reports.conclusion.expected import ExpectedFindings
 from clusterproof.checker.reports.conclusion.report_data import ReportData
-from clusterproof.checker.reports.files.evidence_files import Evidence
+from clusterproof.checker.reports.diagnostics.of_checks import check_diagnostics
+from clusterproof.checker.reports.terminal.cluster_screen import cluster_screen
 from clusterproof.checker.reports.terminal.first_screen import first_screen
 from clusterproof.checker.reports.terminal.layout import Terminal
 from clusterproof.checker.results.reasons import Growth, StatesSeen, joined_reasons
@@ -48,10 +49,15 @@ def refuted(name: str, *workloads: str) -> list[PropertyResult]:
     ]
 
 
-def screen(
-    *properties: PropertyResult, cut: str | None = None, incomplete: str = "", first_look: bool = False, **more: Any
-) -> list[str]:
-    """Return the lines of the first screen for these verdicts."""
+def report(
+    *properties: PropertyResult,
+    cut: str | None = None,
+    incomplete: str = "",
+    first_look: bool = False,
+    is_cluster: bool = False,
+    **more: Any,
+) -> ReportData:
+    """Return what a report says for these verdicts."""
     result = CheckResult(
         engine="reference",
         timing="timed",
@@ -64,19 +70,18 @@ def screen(
         request=Request(bounds={"states": 50} if incomplete else {}),
         system=System(Map({})),
         scope="2 workers",
-        is_cluster=True,
+        is_cluster=is_cluster,
         incomplete=incomplete,
     )
-    code = result.exit_code()
     judgement = ExpectedFindings(earlier={}).judge(result, subject)
-    outcome = ReportData(
-        subject=subject,
-        result=result,
-        evidence=Evidence(),
-        exit_code=code,
-        judgement=judgement,
-        terminal=Terminal(WIDTH, coloured=False),
-    )
+    return ReportData(subject=subject, judgement=judgement, terminal=Terminal(WIDTH, coloured=False))
+
+
+def screen(*properties: PropertyResult, **more: Any) -> list[str]:
+    """Return the lines of the first screen, by default that of a specification."""
+    outcome = report(*properties, **more)
+    if outcome.subject.is_cluster:
+        return cluster_screen(outcome, check_diagnostics(outcome), "").splitlines()
     return first_screen(outcome).splitlines()
 
 
@@ -155,10 +160,12 @@ def test_a_property_has_one_verdict() -> None:
 
 
 @pytest.mark.parametrize("count", [1, 3, 40])
-def test_an_answer_fits_one_screen(count: int) -> None:
+@pytest.mark.parametrize("is_cluster", [False, True])
+def test_an_answer_fits_one_screen(count: int, is_cluster: bool) -> None:
     """The report has at most 40 lines, and only commands are wider than the terminal."""
     workloads = [f"workload-{number}" for number in range(count)]
-    lines = screen(*(each for number in range(count) for each in refuted(f"property-{number}", *workloads)))
+    found = [each for number in range(count) for each in refuted(f"property-{number}", *workloads)]
+    lines = screen(*found, is_cluster=is_cluster)
 
     assert len(lines) <= MAX_LINES
     assert [line for line in lines if len(line) > WIDTH and "clusterproof " not in line] == []
@@ -170,9 +177,8 @@ def test_what_has_no_answer_says_what_to_do() -> None:
     open_ones = [PropertyResult(name="calm", verdict=Verdict.UNDETERMINED, reason=reason) for reason in reasons]
     lines = screen(*open_ones, cut=seconds_bound(5))
 
-    assert lines[:2] == ["UNDETERMINED  calm", "  reason    The search stopped at the bound of 5 seconds."]
-    assert lines[2] == "            To search further, set a higher --bound seconds=N."
-    assert "            To search for up to an hour: clusterproof check --bound seconds=3600" in lines
+    assert lines[:2] == ["UNDETERMINED  calm", "  reason    the search stopped at the bound of 5 seconds"]
+    assert any(line.endswith("clusterproof check --bound seconds=3600") for line in lines)
 
 
 def test_assumptions_are_chosen_by_their_kind() -> None:
@@ -217,6 +223,37 @@ def test_more_time_is_no_advice_where_a_field_grows() -> None:
     assert not any("search for up to an hour" in line for line in lines)
 
 
+@pytest.mark.parametrize(
+    ("reason", "is_advised"),
+    [
+        (states_bound(50), True),
+        (seconds_bound(5), True),
+        (more_seconds_over(60), True),
+        ("the cluster never stops changing", False),
+        (joined_reasons([seconds_bound(5), Growth("n grows")]), False),
+    ],
+)
+def test_a_cluster_gets_a_higher_bound_only_if_that_helps(reason: str, is_advised: bool) -> None:
+    """A missing verdict has its reason, and names --bound if a longer search can give the answer."""
+    open_one = PropertyResult(name="calm", verdict=Verdict.UNDETERMINED, reason=reason)
+
+    (found,) = check_diagnostics(report(open_one, cut=reason, is_cluster=True))
+
+    details = dict(found.details)
+    assert (found.code, reason in details["because"]) == ("no-answer", True)
+    assert ("--bound" in details.get("fix", "")) == is_advised
+
+
+def test_one_cause_in_a_cluster_is_one_error() -> None:
+    """Objects that violate the same claim share an error with both places, and the property has no second verdict."""
+    open_one = PropertyResult(name="answers", verdict=Verdict.UNDETERMINED, reason="no time")
+
+    (found,) = check_diagnostics(report(*refuted("answers", "web", "cart"), open_one, is_cluster=True))
+
+    assert found.code == "answers"
+    assert all(f"k8s/{name}.yaml:3" in dict(found.details)["fix"] for name in ("web", "cart"))
+
+
 @pytest.mark.slow
 @pytest.mark.usefixtures("bridge")
 def test_the_rest_needs_verbose(command: Callable[..., Any]) -> None:
@@ -239,10 +276,11 @@ def test_the_rest_needs_verbose(command: Callable[..., Any]) -> None:
     ],
 )
 def test_the_default_example_is_named(command: Callable[..., Any], words: list[str]) -> None:
-    """Without any input, the first and last lines say what was checked, and how to check the folder."""
-    first, *_, last = command(*words, "--cores", "1").out.splitlines()
+    """Without any input, the first two lines and the last one say what was checked, and how to check the folder."""
+    first, second, *_, last = command(*words, "--cores", "1").out.splitlines()
 
-    assert first == f"This is the built-in example hello-server. For your own manifests: clusterproof {words[0]} -f ."
+    named = f"This is the built-in example hello-server. For your own manifests: clusterproof {words[0]} -f ."
+    assert named == (first if "--overlaps" in words else second)
     assert last.startswith("exit code ")
     assert last.endswith("(in the built-in example hello-server; for your own manifests, add `-f .`)")
 

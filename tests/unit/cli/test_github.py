@@ -153,9 +153,8 @@ def test_what_is_missing_is_told() -> None:
         "::error file=db.yaml,line=3,title=Refused::no selector",
         "::warning title=No answer::2 checks without an answer, such as rollout[Service/web]: too many states",
     ]
-    assert summary(report).startswith(
-        "### clusterproof drill: no answer, because the result is incomplete\n\n- no selector\n"
-    )
+    heading, _, first, *_ = summary(report).splitlines()
+    assert ("no answer" in heading, first) == (True, "- no selector")
 
 
 @pytest.mark.slow

@@ -71,10 +71,11 @@ def test_a_page_begins_with_what_never_answers(web: Path, command: Callable[...,
 @pytest.mark.usefixtures("web")
 def test_a_check_as_a_page(command: Callable[..., Any]) -> None:
     """The page of a check has the violation, the change, the trace in pictures, and a replay command that works."""
-    command("check", *LOST_WORKER, "--html", "out.html")
+    ran = command("check", *LOST_WORKER, "--html", "out.html")
     data = data_of("out.html")
 
-    assert data["headline"] == "service-available does not hold."
+    assert (ran.code, data["headline"]) == (1, ran.out.splitlines()[0])
+    assert "service-available" in str(data["cards"][0])
     assert [heading for heading, _ in data["cards"][0]["facts"]] == ["Expected", "Happened", "Code", "Fix"]
     story = data["stories"][data["cards"][0]["stories"][0]]
     assert [frame["text"] for frame in story["frames"] if frame["struck"]] == ["crash-node(worker-1)"]

@@ -60,27 +60,26 @@ def test_no_initial_state_is_no_empty_cluster(command: Any) -> None:
 @pytest.mark.slow
 def test_a_check_that_a_refutation_ended_proposes_the_rest(command: Any) -> None:
     """If only a refutation has ended the check of a cluster, the first screen says how to get the other answers."""
-    ran = command("check", "--fault", "crash-node=1", "--stop-at-first", "--try-fixes=off")
+    ran = command("check", "--fault", "crash-node=1", "--stop-at-first", "--try-fixes=off", "--json=out.json")
 
-    assert "check the rest, without --stop-at-first" in ran.out
-    assert "clusterproof drill" not in ran.out
+    assert "--stop-at-first" in ran.out
+    assert ("error", "no-answer") not in ran.diagnostics
 
 
 @pytest.mark.slow
 def test_a_check_without_an_answer_proposes_a_drill(command: Any) -> None:
-    """Where a complete search takes too long, the report names the drill of the same cluster, with its size."""
+    """Where a complete search takes too long, the report names the bound and the drill."""
     ran = command("check", "--workers", "3", "--slicing", "off", "--bound", "states=50")
 
-    assert "simulate which Services go down, and for how long: clusterproof drill hello-server --workers 3" in ran.out
+    assert (ran.code, "--bound states=" in ran.screen, "clusterproof drill" in ran.screen) == (3, True, True)
 
 
 @pytest.mark.slow
 def test_no_time_for_a_random_run_is_the_reason(command: Any) -> None:
-    """If the time ends before the first random run, the last line says so."""
-    ran = command("explore", "hello-server", "--bound", "seconds=0.001")
+    """If the time ends before the first random run, the conclusion says so."""
+    ran = command("explore", "hello-server", "--bound", "seconds=0.001", "--json=out.json")
 
-    assert ran.code == 2
-    assert ran.out.endswith("exit code 2: the time ran out before the first random run\n")
+    assert (ran.code, ran.data["conclusion"]) == (2, "no-time")
 
 
 @pytest.mark.slow

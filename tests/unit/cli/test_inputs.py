@@ -72,7 +72,7 @@ def test_workers_that_nobody_describes_have_the_wanted_labels(command, here, spr
     ran = command("check", "-f", spread, "--workers", "2", *QUICK)
 
     assert ran.code == 0
-    assert "are assumed to have the labels that pods need (pool=web)" in " ".join(ran.out.split())
+    assert "pool=web" in ran.screen.partition("Assumed:")[2]
 
 
 APART = """\
@@ -128,9 +128,9 @@ def test_cordoned_nodes_of_a_list_take_no_pods(command, spread, here):
         for name, cordoned in (("a", False), ("b", True), ("c", True))
     ]
     (here / "nodes.json").write_text(json.dumps({"kind": "List", "items": nodes}))
-    ran = command("check", "-f", spread, "--nodes", "nodes.json", *QUICK)
+    ran = command("check", "-f", spread, "--nodes", "nodes.json", *QUICK, "-v", "--json=out.json")
 
-    assert ran.code == 1
+    assert (ran.code, ran.diagnostics) == (1, [("error", "missing-replicas")])
     assert "Pending" in ran.out
     assert "runs on b" not in ran.out
 

@@ -132,7 +132,8 @@ def test_another_program_is_named_in_every_output(command, here, fields, name):
     ran = command(*words, *(f"--{each}={each}" for each in files))
 
     assert ran.code == 0
-    assert ran.out.startswith("PROVED      replicas-converge, but web is assumed to")
+    assert "caveats" in ran.out.splitlines()[0]
+    assert name in ran.screen
     for text in (ran.out, command(*words, "-v").out, *((here / each).read_text() for each in files)):
         assert "is assumed to" in " ".join(text.split())
     limited = [each for each in json.loads((here / "json").read_text())["properties"] if "limits" in each]
@@ -149,7 +150,9 @@ def test_usual_settings_name_no_program(command, here):
     arguments = {"args": ["--leader-elect=false", "--leader-election-namespace=a"]}
     (here / "app.yaml").write_text(as_text(workload(container=arguments, pod=pod)))
 
-    assert command("check", "-f", "app.yaml", "--property=replicas-converge", *CALM).out.startswith("PROVED      1 pr")
+    ran = command("check", "-f", "app.yaml", "--property=replicas-converge", *CALM, "--json=out.json")
+
+    assert [(each["verdict"], each.get("limits")) for each in ran.data["properties"]] == [("PROVED", None)]
 
 
 def policy(*allowed):

@@ -18,12 +18,12 @@ def test_the_report_names_reductions_audit_and_limits(command, here):
     words = "check", "-f", "app.yaml", *NO_FAULTS, "--cores", "1"
     screen, said = (" ".join(command(*words, *more).out.split()) for more in ([], ["-v"]))
 
-    assert "based on a model of Kubernetes and an optimized search, whose result " in screen
     assert [word for word in ("reduction", "symmetry", "audit", "no-double-binding") if word in screen] == []
     assert "arguments (deployment order, placement symmetry, compositional verification) audit" in said
     assert "random runs without reductions broke no proof" in said
     assert "service-available holds as long as one pod answers" in screen
     assert "searched all" not in screen
+    assert "model of Kubernetes" in said
 
 
 def test_declared_symmetry_is_a_promise(command):

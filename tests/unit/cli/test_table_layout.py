@@ -1,9 +1,9 @@
-"""The table of events has one line for each workload, and no two of its rows read the same."""
+"""The table of events fits the terminal, and cuts no name."""
 
 import pytest
 
 from clusterproof.checker.reports.terminal.layout import Terminal
-from clusterproof.checker.reports.terminal.table_layout import table_layout
+from clusterproof.checker.reports.terminal.table_layout import table_lines
 
 EVENTS = ["rollout", "container-crash", "upgrade", "worker-lost", "control-plane-away"]
 CELLS = ["PROVED, but", "PROVED, but", "PROVED, but", "may wait", "PROVED, but"]
@@ -17,36 +17,24 @@ LONG_NAMES = {
 
 
 def rows_of(workloads: list[str], width: int = 100) -> list[str]:
-    return [*table_layout(EVENTS, workloads, [CELLS] * len(workloads), Terminal(width)).lines]
+    return [*table_lines(EVENTS, workloads, [CELLS] * len(workloads), Terminal(width))]
 
 
+@pytest.mark.parametrize("width", [80, 100])
 @pytest.mark.parametrize("workloads", LONG_NAMES.values(), ids=LONG_NAMES)
-def test_long_names_lose_their_middle(workloads: list[str]) -> None:
-    """Each row fits one line, keeps its kind, and shows a start and an end that only its own name has."""
-    lines = rows_of(workloads)
+def test_a_long_name_gets_a_line(workloads: list[str], width: int) -> None:
+    """A name that does not fit beside its cells stands whole above them."""
+    lines = rows_of(workloads, width)
 
-    assert len(lines) == 2 + len(workloads)
-    assert max(map(len, lines)) <= 100
-    for name, line in zip(workloads, lines[2:], strict=True):
-        kind, start, end = line.split()[0].replace("/", "...", 1).split("...")
-        fitting = [e for e in workloads if e.startswith(f"{kind}/") and f"/{start}" in e and e.endswith(end)]
-        assert fitting == [name]
+    assert [line.strip() for line in lines[2::2]] == workloads
+    assert max(map(len, lines)) <= width
 
 
-def test_a_name_that_fits_stays_whole() -> None:
-    """Only the long name is abbreviated, and the layout knows its full name."""
+def test_a_name_that_fits_stays_beside_its_cells() -> None:
+    """Only the long name takes a second line."""
     long = f"Deployment/{CHART}-grafana"
+    cells = " ".join(CELLS).split()
 
-    layout = table_layout(EVENTS, ["Deployment/web", long], [CELLS] * 2, Terminal(100))
+    lines = rows_of(["Deployment/web", long])
 
-    assert layout.lines[2].split()[0] == "Deployment/web"
-    assert layout.abbreviated == [(layout.lines[3].split()[0], long)]
-
-
-@pytest.mark.parametrize(
-    ("workloads", "width"),
-    [([f"Deployment/{CHART}-{each}-{CHART}" for each in "ab"], 100), (LONG_NAMES["a prefix"], 80)],
-)
-def test_a_name_that_cannot_be_abbreviated_gets_a_line(workloads: list[str], width: int) -> None:
-    """Names stay whole if they differ only in the middle, or if the terminal leaves too few letters."""
-    assert [line.strip() for line in rows_of(workloads, width)[2::2]] == workloads
+    assert [line.split() for line in lines[2:]] == [["Deployment/web", *cells], [long], cells]

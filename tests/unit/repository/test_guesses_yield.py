@@ -76,13 +76,12 @@ def test_typed_values_replace_the_guessed_file(settings, count):
 
 @pytest.mark.parametrize("command", ["check", "drill"])
 def test_a_needed_guess_comes_first(command):
-    """A chart that does not render with the typed values gets the guessed file, and the report begins with that."""
+    """A chart that does not render with the typed values gets the guessed file, which leads the caveats."""
     write(PRODUCTION | {"a/templates/key.yaml": "# {{ required `set it` .Values.key }}"})
 
-    assert (
-        "values-production.yaml"
-        in run_command(command, "-fa", "--values=mine.yaml", "--event=rollout", "--cores=1").said[:60]
-    )
+    said = run_command(command, "-fa", "--values=mine.yaml", "--event=rollout", "--cores=1").said
+
+    assert "values-production.yaml" in (said.partition("Caveats:")[2] if command == "check" else said)[:60]
 
 
 @pytest.mark.parametrize(
@@ -200,9 +199,10 @@ def test_a_lost_budget_limits_a_proof_without_events(key, has_limit):
     _declare(key, app(replicas=1), budget(minAvailable=1))
     question = "--drain=kind-worker", "--property=drain-is-not-blocked", "--fault=stop-control-plane=0"
 
-    ran = run_command("check", "-f.", "--cores=1", *question)
+    ran = run_command("check", "-f.", "--cores=1", *question, "--json=../out.json")
 
-    assert (ran.code, "drain-is-not-blocked, but" in ran.said) == (0, has_limit), ran.said
+    assert (ran.code, any("limits" in each for each in ran.data["properties"])) == (0, has_limit), ran.said
+    assert ("caveats" in ran.out.splitlines()[0]) == has_limit
 
 
 def _limited(files):

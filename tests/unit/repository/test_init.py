@@ -291,15 +291,16 @@ def test_what_the_sources_deploy_is_not_called_left_out():
 
 
 @pytest.mark.slow
-def test_copies_of_a_workload_count_once(drill, capsys):
+def test_copies_of_a_workload_count_once(drill):
     """`init` foretells that `check` fails, and the drill calls only the last copy used."""
     printed = init({f"k8s/{name}.yaml": workload("web", replicas) for replicas, name in enumerate("abc", 1)})
     _, source, heading, error, *_ = printed.splitlines()
 
     assert source == "  path: k8s/  1 workload: web"
     assert heading.startswith("These objects are invalid. They are kept")
-    assert main(["check"]) == 2
-    assert capsys.readouterr().out.startswith(f"NOT READ{error}")
+    ran = run_command("check", "--json=-")
+    assert (ran.code, ran.diagnostics[0]) == (2, ("error", "not-read"))
+    assert ran.data["diagnostics"][0]["title"] == error.strip()
     screen = drill("--event", "rollout").said
     assert screen.count("is used") == 1
     assert "k8s/c.yaml:1: Deployment/web in namespace default is given 3 times, first at k8s/a.yaml:1" in screen

@@ -155,7 +155,8 @@ def test_the_values_of_production_decide_the_check(sources):
     for unavailable, expected in ((0, 1), (1, 0)):
         write(release(unavailable=unavailable))
         ran = run_command("check", "-f", ".", *CHECK)
-        assert (ran.code, f"assumed {ASSUMED}" in ran.said, "shop-shop" in ran.said) == (expected, True, False)
+        assumed = ran.said.partition("Assumed:")[2]
+        assert (ran.code, "charts/shop" in assumed, "shop-shop" in ran.said) == (expected, True, False)
 
 
 def test_the_drill_names_the_assumption(drill):
@@ -196,11 +197,12 @@ def test_each_version_of_a_change_has_its_own_chart(url, repository):
     write(own() | release(url=url, unavailable=1) | others)
     for words in ("init", "add .", "-c user.name=a -c user.email=a@example.org commit -m first"):
         subprocess.run(["git", *words.split()], check=True, capture_output=True)
-    ran = run_command("check", "-f", ".", "--from", "HEAD", *CHECK)
-    assert (ran.code, "nothing that is checked has changed" in ran.said, ASSUMED in ran.said) == (0, True, True)
+    ran = run_command("check", "-f", ".", "--from", "HEAD", *CHECK, "--json=../out.json")
+    assert (ran.code, ran.data["conclusion"]) == (0, "unchanged")
+    assert "charts/shop" in ran.said.partition("Assumed:")[2]
     write({"charts/shop/templates/budget.yaml": BUDGET.replace("{{ .Values.unavailable }}", "0")})
-    ran = run_command("check", "-f", ".", "--from", "HEAD", *CHECK)
-    assert (ran.code, "1 new finding" in ran.said) == (1, True)
+    ran = run_command("check", "-f", ".", "--from", "HEAD", *CHECK, "--json=../out.json")
+    assert (ran.code, ran.diagnostics) == (1, [("error", "eviction-refused")])
     write(own("1.1.0"))
     for command in (["check", *CHECK], ["drill", "--cores", "1"]):
         ran = run_command(*command, "-f", ".", "--from", "HEAD")

@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import re
 from pathlib import Path
 
 import pytest
@@ -23,6 +24,12 @@ CHECK = ["check", "--event", "upgrade", "--try-fixes", "off"]
 def remote(name: str) -> str:
     """Return an Application whose chart is not in the repository."""
     return custom(ARGO, "Application", name, source={"repoURL": "https://charts.invalid", "chart": name})
+
+
+def conclusion():
+    """Check the folder `app`, and return the exit code, its reason, and the last count of the last line."""
+    ran = run_command(*CHECK, "-f", "app", "--cores", "1", "--json=out.json")
+    return ran.code, ran.data["conclusion"], ran.out.splitlines()[-1].rpartition("; ")[2]
 
 
 def last_line(*words):
@@ -57,12 +64,11 @@ def test_a_failing_check_and_its_page_count_them_too():
     """The count stands beside any exit code, and in the headline of the page."""
     write({**OWN, "app/remote.yaml": remote("queue")})
     assert last_line(*CHECK, "--html", "page.html")[0] == 0
-    assert "; 1 part was not read." in Path("page.html").read_text()
+    assert re.search(r'"headline":"[^"]*1 part was not read', Path("page.html").read_text())
     write({"app/budget.yaml": BUDGET})
-    assert last_line(*CHECK) == (1, "exit code 1: something is REFUTED; 1 part was not read")
+    assert conclusion() == (1, "refuted", "1 part was not read")
     write({"app/budget.yaml": BUDGET.replace("maxUnavailable: 0", "maxUnavailable: []")})
-    expected = "exit code 2: the results do not cover all of the manifests; 2 parts were not read"
-    assert last_line(*CHECK) == (2, expected)
+    assert conclusion() == (2, "not-read", "2 parts were not read")
 
 
 @pytest.mark.parametrize("fetch", [False, True])
@@ -96,10 +102,7 @@ def test_fetching_is_advised_if_a_dependency_can_mend_the_chart(url, action, wou
 
 
 def test_a_second_copy_of_an_object_is_counted():
-    """The check calls it NOT READ, so its last line counts it."""
+    """The check calls it not read, so its last line counts it."""
     write({**OWN, "app/zz.yaml": workload("web", 3)})
 
-    assert last_line(*CHECK) == (
-        2,
-        "exit code 2: the results do not cover all of the manifests; 1 part was not read",
-    )
+    assert conclusion() == (2, "not-read", "1 part was not read")

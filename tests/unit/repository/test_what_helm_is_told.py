@@ -38,11 +38,12 @@ SECRET = 'apiVersion: v1\nkind: Secret\nmetadata: {name: key}\n# {{ lookup "v1" 
 
 
 def test_a_budget_behind_lookup_is_named_as_missing():
-    """The first screens of a check and of a drill name it, also through named templates."""
+    """A drill and the details of a check name it, also through named templates."""
     write(chart(".") | HELPERS | {"templates/budget.yaml": f'{{{{ if include "is.real" . }}}}\n{BUDGET}{{{{ end }}}}'})
     said = "Helm's `lookup` finds nothing, which may leave out the PodDisruptionBudget of templates/budget.yaml in"
-    ran = run_command(*CHECK, "-f", ".")
-    assert (ran.code, f"assumed {said}" in ran.said, "may change" in ran.said) == (0, True, False), ran.said
+    assert "`lookup`" in run_command(*CHECK, "-f", ".").said
+    ran = run_command(*CHECK, "-f", ".", "-v")
+    assert (ran.code, said in ran.said, "may change" in ran.said) == (0, True, False), ran.said
     assert f"Assumed: {said}" in run_command("drill", "-f", ".", "--event", "rollout", "--cores", "1").said
 
 
@@ -52,7 +53,7 @@ def test_an_object_of_a_packed_subchart_is_named():
     write(chart("../db", "db") | {"../db/templates/web.yaml": asking} | {f"../db/{k}": v for k, v in HELPERS.items()})
     subprocess.run(["helm", "package", "../db", "-d", "charts"], check=True, capture_output=True)
     write(chart(".", more="dependencies: [{name: db, version: 1.0.0, alias: store, condition: store.enabled}]"))
-    assert "which may change db and Service db. The cluster" in run_command(*CHECK, "-f", ".").said
+    assert "which may change db and Service db." in run_command(*CHECK, "-f", ".", "-v").said
     write({"values.yaml": "{web: {replicas: 1}, store: {enabled: false}}"})
     assert "lookup" not in run_command(*CHECK, "-f", ".", "-v").said
 
