@@ -246,7 +246,7 @@ def _with_storage(inputs: Inputs, release: Release) -> Inputs:
         line = "These volumes are in no manifest, and are assumed to be mountable on any number of nodes"
         lines.append(DetailLine(f"{line}: {listed(map(str, missing))}."))
     if classes := [name for each in workloads_of(manifests) for name in assumed_disks(each, manifests, topology)]:
-        lines.append(SpecificAssumption(_unknown_classes(classes), ShortForm("network disks")))
+        lines.append(_unknown_classes(classes))
     assumed = (*lines, *inputs.assumed)
     return attrs.evolve(inputs, applied=(manifests, *inputs.applied[1:]), topology=topology, assumed=assumed)
 
@@ -270,9 +270,10 @@ def _unknown_classes(classes: Sequence[str | None]) -> str:
     first, *others = dict.fromkeys(classes)
     named = "the default StorageClass" if first is None else f"the StorageClass {first}"
     option = f"--set {shlex.quote(f'{STORAGE_CLASSES}={first or DEFAULT_CLASS_NAME}=local')}"
+    text = f"Volumes of {named} are assumed to be network disks. If they are local disks, add {option}."
     if others:
-        return (
+        text = (
             f"Volumes of {len(others) + 1} unknown StorageClasses are assumed to be network disks. "
             f"If, for example, {named} provides local disks, add {option}."
         )
-    return f"Volumes of {named} are assumed to be network disks. If they are local disks, add {option}."
+    return SpecificAssumption(text, ShortForm("network disks (else {names})", (option,)))

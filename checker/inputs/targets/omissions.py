@@ -234,9 +234,7 @@ def rendering_assumptions(folders: Iterable[Deployed]) -> Iterator[str]:
         yield SourceAssumption(f"{which} is the same as the local one: {listed(pairs, MAX_UNITS)}.{failed}", short)
     looked_up = [(unit, each) for unit in units for each in unit.looked_up]
     if others := [(unit, each) for unit, each in looked_up if each.kind != "Secret"]:
-        charts = tuple(dict.fromkeys(_name(unit.unit) for unit, _ in others))
-        short = ShortForm("`lookup` finds nothing in {names}", charts)
-        yield SourceAssumption(f"Helm's `lookup` finds nothing, which may {_effects(others)}.", short)
+        yield SourceAssumption(f"Helm's `lookup` finds nothing, which may {_effects(others)}.")
     if secrets := [(unit, each) for unit, each in looked_up if each.kind == "Secret"]:
         yield f"Helm's `lookup` finds no earlier passwords, which may {_effects(secrets)}."
 

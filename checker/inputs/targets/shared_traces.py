@@ -87,6 +87,11 @@ def embedding_warning(requests: Iterable[Mapping[str, Any]]) -> str:
     )
 
 
+def without_this_folder(value: Any) -> Any:
+    """A record in whose texts the paths below the current folder are relative."""
+    return _without(f"{Path.cwd()}{os.sep}", value)
+
+
 def _from(directory: Path, path: str) -> str:
     return Path(relative_path(path, directory)).as_posix()
 

@@ -18,7 +18,7 @@ from clusterproof.checker.recovery.room.new_nodes import waits_for_new_nodes
 from clusterproof.checker.recovery.scenarios.choosing import chosen_scenario, fixed_pick
 from clusterproof.checker.recovery.scenarios.sentences import sentence_of
 from clusterproof.checker.recovery.scenarios.starts import Start, Starts
-from clusterproof.checker.results.cell import EventCell
+from clusterproof.checker.results.cell import COMBINED, EventCell
 from clusterproof.checker.results.result import PropertyResult
 from clusterproof.checker.results.scenarios import PlayedScenarios, Skipped
 from clusterproof.checker.results.verdict import Verdict
@@ -30,7 +30,7 @@ from clusterproof.models.kubernetes.components.effects import Reach
 from clusterproof.models.kubernetes.state import Cluster
 from clusterproof.wording import dashed
 
-SEVERAL = Question("combined", "")
+SEVERAL = Question(COMBINED, "")
 """The column for scenarios of several events."""
 MAX_STEPS = 3_000
 """No further scenario of the fixed list of a question begins after this many steps."""

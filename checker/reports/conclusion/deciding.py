@@ -8,7 +8,7 @@ from typing import Literal
 
 from clusterproof.checker.reports.conclusion.answers import Answer
 from clusterproof.checker.reports.conclusion.gaps import Gap
-from clusterproof.checker.reports.conclusion.reason import Reason
+from clusterproof.checker.reports.conclusion.reason import OF_STRICT, Reason
 from clusterproof.data_classes import frozen
 
 
@@ -50,7 +50,7 @@ class Conclusion:
         """The first word of the report."""
         if self.passes:
             return "PASSED"
-        return "FAILED" if self.grade == "bad" or self.reason in (Reason.STRICT, Reason.NOT_WRITTEN) else "NO ANSWER"
+        return "FAILED" if self.grade == "bad" or self.reason in (*OF_STRICT, Reason.NOT_WRITTEN) else "NO ANSWER"
 
     @property
     def grade(self) -> Literal["good", "waiting", "bad"]:

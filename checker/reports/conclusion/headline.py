@@ -7,10 +7,10 @@ from collections.abc import Iterator, Sequence
 
 from clusterproof.checker.inputs.targets.omissions import unread_count
 from clusterproof.checker.reports.conclusion.answers import is_expected
-from clusterproof.checker.reports.conclusion.reason import Reason
+from clusterproof.checker.reports.conclusion.reason import OF_STRICT, Reason
 from clusterproof.checker.reports.conclusion.report_data import ReportData
 from clusterproof.checker.reports.diagnostics.diagnostic import Diagnostic, Level
-from clusterproof.checker.results.cell import LIMITED, NONE_FOUND, NOT_ASKED, SIMULATED, UNCHANGED, EventCell
+from clusterproof.checker.results.cell import COMBINED, LIMITED, NONE_FOUND, NOT_ASKED, SIMULATED, UNCHANGED, EventCell
 from clusterproof.wording import counted, paragraph, series
 
 MAX_EVENTS = 2
@@ -41,7 +41,7 @@ def first_line(outcome: ReportData, diagnostics: Sequence[Diagnostic]) -> str:
 def _qualifiers(outcome: ReportData, levels: Counter[Level]) -> Iterator[str]:
     """Why a run fails, or what keeps a pass from being a plain proof."""
     if not outcome.conclusion.passes:
-        is_strict = outcome.conclusion.reason is Reason.STRICT
+        is_strict = outcome.conclusion.reason in OF_STRICT
         yield "because of --strict" if is_strict else f"with {counted(levels[Level.ERROR], 'error')}"
         return
     reasons = {each.counts_as for each in outcome.answers}
@@ -67,7 +67,7 @@ def _asked_cells(outcome: ReportData) -> list[EventCell]:
 
 
 def _events(outcome: ReportData) -> list[str]:
-    return [*dict.fromkeys(each.event for each in _asked_cells(outcome))]
+    return [*dict.fromkeys(each.event for each in _asked_cells(outcome) if each.event != COMBINED)]
 
 
 def tally(outcome: ReportData) -> str:

@@ -15,7 +15,8 @@ class Reason(Enum):
     NOTHING_CHECKED = 2, "nothing was checked"
     UNDETERMINED = 3, "something is UNDETERMINED"
     INCOMPLETE = 3, "the result is incomplete"
-    STRICT = 3, "there are warnings or caveats, and --strict was given"
+    STRICT = 3, "there are warnings, and --strict was given"
+    STRICT_CAVEATS = 3, "there are caveats, and --strict was given"
     NOT_WRITTEN = 2, "a file could not be written"
     ALLOWED = 0, "UNDETERMINED is allowed"
     EMPTIED = 0, "the change removes the last workload"
@@ -36,3 +37,6 @@ class Reason(Enum):
     def code(self) -> str:
         """Its name in the JSON, such as `not-read`."""
         return self.name.lower().replace("_", "-")
+
+
+OF_STRICT = (Reason.STRICT, Reason.STRICT_CAVEATS)

@@ -87,7 +87,8 @@ class ReportData:
         is_strict = self.strict and not (self.judgement.is_empty and subject.elsewhere)  # then another part counts
         if is_strict and (doubts := self.strict_warnings):
             text = f"--strict found {counted(len(doubts), 'warning')}, such as: {doubts[0]}"
-            found.append(Gap(kind="no answer", text=text, reason=Reason.STRICT))
+            warns = self.warnings or subject.doubtful or any(each.state == "warning" for each in self.answers)
+            found.append(Gap(kind="no answer", text=text, reason=Reason.STRICT if warns else Reason.STRICT_CAVEATS))
         found += (evolve(each, fails=True, reason=Reason.NOT_READ) for each in omission_gaps(self.errors))
         others = omission_gaps(each for each in self.omitted if each not in self.errors)
         found += (evolve(each, fails=is_strict, reason=Reason.STRICT) for each in others)

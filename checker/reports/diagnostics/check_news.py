@@ -4,11 +4,14 @@ from __future__ import annotations
 
 from collections.abc import Iterator, Sequence
 
+from attrs import evolve
+
 from clusterproof.checker.inputs.targets.omissions import needed_values
 from clusterproof.checker.reports.conclusion.report_data import ReportData
 from clusterproof.checker.reports.diagnostics.diagnostic import Diagnostic, Level
 from clusterproof.checker.reports.diagnostics.news import NO_ANSWER, News, NewsItem
 from clusterproof.checker.reports.words import ADD_RECOVERY
+from clusterproof.groups import grouped
 from clusterproof.wording import some_of
 
 
@@ -16,7 +19,10 @@ def check_news(outcome: ReportData, diagnostics: Sequence[Diagnostic]) -> News:
     """The new mistakes and refutations, and all that has no answer. The other warnings may be old."""
     new = [each for each in diagnostics if each.keys or each.level is Level.ERROR or each.code == NO_ANSWER]
     environments = (outcome.environment,) if outcome.has_other_environments and outcome.environment else ()
-    items = [NewsItem(diagnostic=each, environments=environments) for each in new if each.level is not Level.NOTE]
+    items = []
+    for first, *others in grouped((frozenset(e.keys) or e, e) for e in new if e.level is not Level.NOTE).values():
+        more = (row for each in others for row in (("also", each.title), *each.details))  # one cause, but two fixes
+        items.append(NewsItem(diagnostic=evolve(first, details=(*first.details, *more)), environments=environments))
     return News(items=items, remarks=[*_remarks(outcome, "".join(environments))])
 
 

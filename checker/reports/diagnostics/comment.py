@@ -67,9 +67,6 @@ class Summary:
     def text(self, terminal: Terminal, *, is_whole: bool = False) -> str:
         """The lines for a terminal. is_whole: with all items."""
 
-        def wrapped(text: str) -> list[str]:
-            return terminal.row("", printable(terminal.names.sentence(text)), 0) if text else []
-
         def lines(blocks: int, count: int) -> list[str]:
             rows = (
                 line
@@ -77,9 +74,9 @@ class Summary:
                 for label, text in ((each.label, each.text), ("", each.advice))
                 for line in (terminal.rows([(label, [text])], COLUMN))
             )
-            top = [*wrapped(self.headline), *wrapped(self.unchecked), *wrapped(self.context)]
+            top = [line for each in (self.headline, self.unchecked, self.context) for line in terminal.paragraph(each)]
             found = self._diagnostic_lines(terminal, blocks, count, None if is_whole else MAX_TEXT_LINES)
-            return [*top, *found, *rows, *wrapped(self.footer)]
+            return [*top, *found, *rows, *terminal.paragraph(self.footer)]
 
         if is_whole:
             shown = lines(len(self.diagnostics), len(self.diagnostics) + len(self.items))

@@ -113,7 +113,7 @@ def _merged_changes(changes: Iterable[str]) -> Iterator[str]:
 
     for first, *others in alike.values():
         if others and not first.fixes and all(each.text == first.text for each in others):
-            yield f"{first.text}: {named([first, *others])}"
+            yield f"{first.text.removesuffix('.')}: {named([first, *others])}"
             continue
         yield from (each for each in (first, *others) if each.object_name == first.object_name)
         if elsewhere := [each for each in others if each.object_name != first.object_name]:

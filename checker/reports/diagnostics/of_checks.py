@@ -10,7 +10,7 @@ from clusterproof.checker.reports.conclusion.answers import Answer, is_expected
 from clusterproof.checker.reports.conclusion.broken_now import is_unresolved
 from clusterproof.checker.reports.conclusion.gaps import Gap
 from clusterproof.checker.reports.conclusion.mistakes import JudgedMistake
-from clusterproof.checker.reports.conclusion.reason import Reason
+from clusterproof.checker.reports.conclusion.reason import OF_STRICT, Reason
 from clusterproof.checker.reports.conclusion.report_data import ReportData
 from clusterproof.checker.reports.diagnostics.diagnostic import Diagnostic, FlawKey, Level
 from clusterproof.checker.reports.diagnostics.news import NO_ANSWER, NOT_READ, no_answer
@@ -26,6 +26,7 @@ _BOUNDS: Mapping[StoppedBy | None, str] = {
     StoppedBy.STATES: "states",
     StoppedBy.DEPTH: "depth",
     StoppedBy.SECONDS: "seconds",
+    StoppedBy.REFUTATION: "seconds",
 }
 """The names that `--bound` takes."""
 
@@ -53,7 +54,7 @@ def of_mistake(judged: JudgedMistake) -> Diagnostic:
     return Diagnostic(
         level=Level.ERROR if judged.fails else level,
         code=mistake.code,
-        title=mistake.text,
+        title=Verbatim(mistake.text),
         place=mistake.place,
         details=((FIX, mistake.fix),) if mistake.fix else (),
         keys=(FlawKey((mistake.code,), mistake.objects),),
@@ -62,7 +63,7 @@ def of_mistake(judged: JudgedMistake) -> Diagnostic:
 
 def _of_gap(gap: Gap) -> Diagnostic:
     if not gap.about:
-        return Diagnostic(level=Level.ERROR, code=STRICT if gap.reason is Reason.STRICT else NO_ANSWER, title=gap.text)
+        return Diagnostic(level=Level.ERROR, code=STRICT if gap.reason in OF_STRICT else NO_ANSWER, title=gap.text)
     code = "refused" if gap.kind == "refused" else NOT_READ
     return Diagnostic(level=Level.ERROR, code=code, title=Verbatim(gap.text), keys=(FlawKey((code,), (gap.about,)),))
 
@@ -92,7 +93,7 @@ def _without_verdict(outcome: ReportData) -> Iterator[Diagnostic]:
     found = []
     for answer, one in outcome.judgement.answered:
         is_open = answer.counts_as in (Reason.UNDETERMINED, Reason.ALLOWED) and not one.broken_now
-        is_told = subject(answer) in refuted or (refuted and parts_of(one.reason) == (FIRST_REFUTATION,))
+        is_told = subject(answer) in refuted or (refuted and without_counts(one.reason) == FIRST_REFUTATION)
         is_told = is_told or any(
             is_unresolved(e, answer, outcome.judgement.accepted) for e in outcome.subject.contradictions
         )
@@ -122,7 +123,7 @@ def _why_undetermined(reason: str) -> Iterator[tuple[str, str]]:
         line = f"The search stopped {'at' if is_at_bound else 'early:'} {with_full_stop(line)}"
     yield "because", line
     yield from (("", each.strip()) for each in hints)
-    if bound and not any(isinstance(each, Growth) for each in parts):
+    if bound and first != FIRST_REFUTATION and not any(isinstance(each, Growth) for each in parts):
         yield FIX, f"To search further, set a higher --bound {bound}=N."
 
 

@@ -23,6 +23,7 @@ from clusterproof.checker.reports.diagnostics.findings import (
     step_lines,
 )
 from clusterproof.checker.reports.terminal.layout import Terminal
+from clusterproof.checker.results.cell import COMBINED
 from clusterproof.checker.results.codes import CODES, UNKNOWN_CAUSE
 from clusterproof.checker.results.diff import Diff
 from clusterproof.checker.results.result import PropertyResult
@@ -80,7 +81,7 @@ def _of_flaw(finding: Finding, answers: Sequence[Answer], outcome: ReportData) -
             continue
         shown = [with_diffs(each, outcome.subject.applied) for each in changes]
         diffs += (diff for _, own in shown for diff in own)
-        is_placed = bool(diffs) and len(shown) == 1
+        is_placed = len(shown) == 1 and bool(diffs or any(each.place for each in answers))
         rows.append((FIX, [SuggestedChange.of(text).text if is_placed else str(text) for text, _ in shown]))
     return Diagnostic(
         level=Level.ERROR,
@@ -96,7 +97,7 @@ def _of_flaw(finding: Finding, answers: Sequence[Answer], outcome: ReportData) -
 
 def _title(finding: Finding, answers: Sequence[Answer], code: str) -> str:
     """The cause of a failure to recover, or else the properties. Then come the objects and the events."""
-    events = [*dict.fromkeys(each.after for each in answers if each.after)]
+    events = [*dict.fromkeys("combined events" if e.after == COMBINED else e.after for e in answers if e.after)]
     objects = some_of(dict.fromkeys(each.about for each in answers) if events else finding.objects)
     if events:
         objects += f", after {series(events, 'or')}" if finding.traces[0].events else ", even without an event"

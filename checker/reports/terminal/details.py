@@ -49,7 +49,7 @@ def details(outcome: ReportData, diagnostics: Sequence[Diagnostic] = (), changes
     """The full report, for `--verbose`. diagnostics, changes: as in `cluster_screen`."""
     result, terminal = outcome.result, outcome.terminal
     counts = _counts(outcome) if result.coverage is None else _each_alone(coverage_rows(result, result.coverage))
-    if result.coverage is not None and outcome.subject.request.events:
+    if outcome.subject.is_decided or (result.coverage is not None and outcome.subject.request.events):
         counts = iter([("searched", [extent(outcome), *scenario_lines(result)])])
     written = [
         ("wrote", [", ".join(map(str, outcome.evidence.files))]),
@@ -161,7 +161,7 @@ def _counts(outcome: ReportData) -> Iterator[tuple[str, Iterable[str]]]:
         yield "", [f"states that differ only in the names of {result.symmetry} were merged{without}"]
     if result.chance_missed:
         yield "", [f"states were compared by fingerprint: one was missed with probability {result.chance_missed:.0e}"]
-    yield "based on", reductions_by_basis(result)
+    yield "based on", ["a model of Kubernetes" if outcome.subject.is_cluster else "", *reductions_by_basis(result)]
     yield from (("audit", [text]) for text in audit_lines(result))
     yield "verified", [result.verified]
 

@@ -36,6 +36,7 @@ from clusterproof.wording import counted, limited, listed, series, with_object
 MAX_GROUPS = 3
 MAX_NAMES = 5
 MAX_ASSUMED = 3
+MAX_LINES, MORE = 4, "more, shown with -v"
 MAX_FREQUENCIES = 10
 MAX_NEXT_STEPS = 2
 UNTIL_SIMULATED = "only until a simulation showed the failure"
@@ -185,8 +186,11 @@ def _scope(outcome: ReportData) -> Iterator[tuple[str, Iterable[str]]]:
     yield "assumed", specific
     shown = {name for name, found in outcome.verdicts_by_property.items() if found == {Verdict.PROVED}}
     limits = {limit: names for limit, names in result.caveats.items() if shown.isdisjoint(names)}
-    yield "caveat", _first_lines([f"{listed(names, MAX_NAMES)}: {limit}" for limit, names in limits.items()])
-    yield "warning", _first_lines(outcome.warnings)
+    yield (
+        "caveat",
+        limited([f"{listed(names, MAX_NAMES)}: {limit}" for limit, names in limits.items()], MAX_LINES, MORE),
+    )
+    yield "warning", limited(outcome.warnings, MAX_LINES, MORE)
     more = len(outcome.assumed) - len(specific)
     hidden = [counted(more, "assumption")] if more else []
     yield "details", [f"Add -v to see {series(['every verdict', *hidden])}."]
@@ -195,10 +199,6 @@ def _scope(outcome: ReportData) -> Iterator[tuple[str, Iterable[str]]]:
     yield "wrote", [f"{counted(len(evidence.files), 'file')} to {evidence.files[0].parent}"] if evidence.files else []
     yield "", [evidence.message]
     yield "warning", [evidence.warning]
-
-
-def _first_lines(lines: Sequence[str]) -> list[str]:
-    return limited(lines, MAX_ASSUMED + 1, "more, shown with -v")
 
 
 def extent(outcome: ReportData) -> str:
