@@ -323,7 +323,7 @@ def test_in_a_test(search: Any) -> None:
     def searched(*objects: Object) -> None:
         search(system_from(manifests=[*objects], events="container-crash"), bounds=Bounds(seconds=600))
 
-    with pytest.raises(PropertyFailed, match=r"error\[wrong-selector]: Service web"):
+    with pytest.raises(PropertyFailed, match=r"error\[wrong-selector]: Service/web"):
         searched(WEB, TYPO)
     searched(WEB, with_metadata(TYPO, annotations=said(accept="wrong-selector")))
     with pytest.warns(SpecWarning, match="fixed-version: Deployment/cart has a version"):

@@ -21,15 +21,15 @@ def many(number):
 
 
 SCREENS = {
-    "passed": ("check --event=all", [WEB, DATABASE, job()]),
-    "one-flaw": ("check --event=all --try-fixes=on", [WEB, *BROKER]),
-    "warnings": ("check --event=rollout", [WEB, ingress(), CHART]),
-    "many": ("check --event=upgrade", [WEB, budget(maxUnavailable=0), *many(8)]),
-    "no-answer": ("check --event=upgrade --bound=states=5", [WEB]),
-    "outage": ("check --fault=stop-control-plane=0", [workload(replicas=1), service()]),
-    "random": ("explore --event=rollout --seed=1 --examples=2 --database=none", [WEB]),
-    "shortage": ("check --event=worker-lost", [*workers(1000, 1000), *running("web", 700, "n1", "n2")]),
-    "broken-now": (
+    "cluster-passed.txt": ("check --event=all", [WEB, DATABASE, job()]),
+    "cluster-one-flaw.txt": ("check --event=all --try-fixes=on", [WEB, *BROKER]),
+    "cluster-warnings.txt": ("check --event=rollout", [WEB, ingress(), CHART]),
+    "cluster-many.txt": ("check --event=upgrade", [WEB, budget(maxUnavailable=0), *many(8)]),
+    "cluster-no-answer.txt": ("check --event=upgrade --bound=states=5", [WEB]),
+    "cluster-outage.txt": ("check --fault=stop-control-plane=0", [workload(replicas=1), service()]),
+    "cluster-random.txt": ("explore --event=rollout --seed=1 --examples=2 --database=none", [WEB]),
+    "cluster-shortage.txt": ("check --event=worker-lost", [*workers(1000, 1000), *running("web", 700, "n1", "n2")]),
+    "cluster-broken-now.txt": (
         "check --event=worker-lost",
         [*workers(1000, 1000), not_ready(workers(1, 1, 1000)[2]), *running("web", 100, "n1", "n3")],
     ),
@@ -42,7 +42,7 @@ def test_what_users_read(name, snapshot):
     words, objects = SCREENS[name]
     text = re.sub(r"\d+ scenarios?,[^(]+\([^)]+\)", "EXTENT", run_on(words, *objects).out)
 
-    snapshot(f"cluster-{name}.txt", text)
+    snapshot(name, text)
 
 
 @pytest.mark.parametrize(("others", "rows"), [(7, 8), (8, 1)])
