@@ -111,6 +111,8 @@ def test_the_story_is_written_too(tmp_path: Path) -> None:
 
     assert "```mermaid\nsequenceDiagram" in (tmp_path / "story.md").read_text()
     assert "bind(" in (tmp_path / "story.dot").read_text()
+    picture = (tmp_path / "story.svg").read_text()
+    assert all(f">{lane}<" in picture for lane in ("kube-apiserver", "etcd", "container runtime"))
 
 
 def test_manifests_of_the_user_have_a_story(tmp_path: Path) -> None:

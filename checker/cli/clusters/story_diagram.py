@@ -10,7 +10,7 @@ import attrs
 from clusterproof.checker.cli.clusters.kubectl_lines import apply_lines
 from clusterproof.checker.cli.clusters.story_run import StoryRun, StoryStep
 from clusterproof.checker.render.mermaid import API_SERVER, SequenceDiagram
-from clusterproof.checker.results.trace import Trace
+from clusterproof.checker.results.trace import Message, Trace
 from clusterproof.checker.search.replay.building import build_trace
 from clusterproof.checker.search.shared.answers import Counterexample
 from clusterproof.checker.search.shared.breadth_first import Path as Execution
@@ -18,15 +18,25 @@ from clusterproof.claims import Claims, Property, claim
 from clusterproof.runtime.instances import PropertyInstance, text_of
 from clusterproof.wording import counted
 
+CREATE_REPLICA_SET = "deployment-controller.create_new_replica_set"
 CREATE_POD = {
     "replicaset-controller.create_pod",
     "statefulset-controller.create_pod",
     "daemonset-controller.create_pod",
 }
 CONTAINERS_START = ("kubelet.start_container", "kubelet.finish_init_container")
+ETCD, RUNTIME = "etcd", "container runtime"
+STAGES = {
+    "scheduler.bind": ["2 the scheduler picks a node"],
+    "kubelet.start_container": [
+        "3 the kubelet of that node notices: that is mine",
+        "4 it asks the container runtime to start the containers",
+    ],
+}
+"""The notes above the first arrows of a step."""
 DRAWN = {
     "kubectl.apply_document",
-    "deployment-controller.create_new_replica_set",
+    CREATE_REPLICA_SET,
     *CREATE_POD,
     "scheduler.bind",
     *CONTAINERS_START,
@@ -47,21 +57,17 @@ def applied_documents(steps: Sequence[StoryStep], story: StoryRun) -> Iterator[t
 def story_diagram(steps: Sequence[StoryStep], story: StoryRun) -> str:
     """A Mermaid sequence diagram of the four stages; one pod stands for all."""
     diagram = SequenceDiagram()
-    for lane in ("kubectl", API_SERVER, "etcd"):
+    for lane in ("kubectl", API_SERVER, ETCD):
         diagram.lane(lane)
     diagram.note_over_all(["1 kubectl applies, the apiserver stores in etcd"])
     pods = 0
     documents = {id(step): document for step, document in applied_documents(steps, story)}
     for step in steps:
-        if document := documents.get(id(step)):
-            diagram.message("kubectl", API_SERVER, apply_lines(document.kind, document.name)[-1:])
-            diagram.message(API_SERVER, "etcd", [f"{document.kind}/{document.name}"])
-        elif step.name == "deployment-controller.create_new_replica_set":
-            _write_through(diagram, step, "creates ReplicaSet")
-        elif step.name in CREATE_POD:
-            pods += 1
-            if pods == 1:
-                _write_through(diagram, step, "creates Pod")
+        pods += step.name in CREATE_POD
+        document = documents.get(id(step))
+        if document or step.name == CREATE_REPLICA_SET or (step.name in CREATE_POD and pods == 1):
+            for arrow in _arrows(step, document):
+                diagram.message(*arrow)
     first = next((step.instance.arguments[0] for step in steps if step.name == "scheduler.bind"), None)
     for step in steps:
         if step.instance.arguments and step.instance.arguments[-1] == first:
@@ -71,30 +77,35 @@ def story_diagram(steps: Sequence[StoryStep], story: StoryRun) -> str:
     return str(diagram)
 
 
-def _write_through(diagram: SequenceDiagram, step: StoryStep, what: str) -> None:
-    made = next((c.object_name for c in step.changes if c.before is None and not c.path), "")
-    diagram.message(step.instance.lane, API_SERVER, [f"{what} {made.partition('/')[2]}"])
-    diagram.message(API_SERVER, "etcd", [made])
+def _arrows(step: StoryStep, document: Any = None) -> Iterator[tuple[str, str, Sequence[str]]]:
+    """The requests of a step, each with its sender, its receiver and its lines. document: what the step applies."""
+    lane, pod = step.instance.lane, "".join(map(text_of, step.instance.arguments[-1:]))
+    if document:
+        yield "kubectl", API_SERVER, apply_lines(document.kind, document.name)[-1:]
+        yield API_SERVER, ETCD, [f"{document.kind}/{document.name}"]
+    elif step.name in (CREATE_REPLICA_SET, *CREATE_POD):
+        made = next((c.object_name for c in step.changes if c.before is None and not c.path), "")
+        kind = "Pod" if step.name in CREATE_POD else "ReplicaSet"
+        yield lane, API_SERVER, [f"creates {kind} {made.partition('/')[2]}"]
+        yield API_SERVER, ETCD, [made]
+    elif step.name == "scheduler.bind":
+        yield lane, API_SERVER, [f"bind {pod}", step.label]
+        yield API_SERVER, ETCD, [f"Pod/{pod} .spec.nodeName"]
+    elif step.name == "kubelet.start_container":
+        yield API_SERVER, lane, [f"watch: Pod/{pod} is bound to this node"]
+        yield lane, RUNTIME, [f"start the container of {pod}"]
+    elif step.name == "kubelet.finish_init_container":
+        yield lane, RUNTIME, [f"an init container of {pod} is done, start what comes next"]
 
 
 def _add_pod_step(diagram: SequenceDiagram, step: StoryStep) -> None:
-    pod = text_of(step.instance.arguments[-1])
-    if step.name == "scheduler.bind":
-        diagram.note_over_all(["2 the scheduler picks a node"])
-        diagram.message("scheduler", API_SERVER, [f"bind {pod}", step.label])
-        diagram.message(API_SERVER, "etcd", [f"Pod/{pod} .spec.nodeName"])
-    elif step.name == "kubelet.start_container":
-        lane = step.instance.lane
-        diagram.note_over_all(["3 the kubelet of that node notices: that is mine"])
-        diagram.message(API_SERVER, lane, [f"watch: Pod/{pod} is bound to this node"])
-        diagram.note_over_all(["4 it asks the container runtime to start the containers"])
-        diagram.message(lane, "container runtime", [f"start the container of {pod}"])
-    elif step.name == "kubelet.finish_init_container":
-        diagram.message(
-            step.instance.lane, "container runtime", [f"an init container of {pod} is done, start what comes next"]
-        )
-    elif step.name == "kubelet.become_ready":
-        diagram.note(step.instance.lane, [f"+{step.at_seconds}s {pod} is ready"])
+    stages = iter(STAGES.get(step.name, ()))
+    for arrow in _arrows(step):
+        if stage := next(stages, ""):
+            diagram.note_over_all([stage])
+        diagram.message(*arrow)
+    if step.name == "kubelet.become_ready":
+        diagram.note(step.instance.lane, [f"+{step.at_seconds}s {text_of(step.instance.arguments[-1])} is ready"])
 
 
 def story_trace(story: StoryRun, deployed: int) -> Trace:
@@ -104,13 +115,19 @@ def story_trace(story: StoryRun, deployed: int) -> Trace:
     path = Execution(steps=tuple(story.rows.steps[:deployed]), rows=tuple(story.rows.rows[: deployed + 1]))
     found = Counterexample(instance=PropertyInstance(prop=about), says="every pod has come up", path=path)
     trace = build_trace(story.compiled, found)
-    changes_of_steps = [step.changes for step in steps if step.instance is not story.compiled.clock]
-    drawn = tuple(
-        attrs.evolve(step, changes=changes)
-        for step, changes in zip(trace.steps, changes_of_steps, strict=False)  # the clock is shown only at the end
-        if f"{step.component}.{step.action}" in DRAWN
-    )
-    return attrs.evolve(trace, steps=drawn, states=(), shortest=False, why=None, initial=("an empty cluster",))
+    documents = {id(step): document for step, document in applied_documents(steps, story)}
+    without_clock = [step for step in steps if step.instance is not story.compiled.clock]
+    drawn, messages = [], []
+    for shown, step in zip(trace.steps, without_clock, strict=False):  # the clock is shown only at the end
+        if step.name in DRAWN:
+            drawn.append(attrs.evolve(shown, changes=step.changes, process=shown.lane))
+            at = len(drawn)
+            for sender, to, lines in _arrows(step, documents.get(id(step))):
+                messages.append(
+                    Message(text=lines[0], sender=sender, to=to, field="", sent=at, ended=at, fate="received")
+                )
+    trace = attrs.evolve(trace, steps=tuple(drawn), messages=tuple(messages))
+    return attrs.evolve(trace, states=(), shortest=False, why=None, initial=("an empty cluster",))
 
 
 def _everything_runs(_state: object) -> Claims:
