@@ -59,6 +59,9 @@ OPTIONAL = (
     "line",
     "is_own",
     "blame",
+    "culprits",
+    "workloads",
+    "components",
     "is_deadlock",
     "trial",
     "false_in",
@@ -120,6 +123,7 @@ def from_json(data: Any) -> Trace:
         why=_why_from_json(why) if why else None,
         outage=outage_from_json(meta.inner("outage")) if "outage" in meta else None,
         dead_end=outage_from_json(meta.inner("dead_end")) if "dead_end" in meta else None,
+        breach=outage_from_json(meta.inner("breach")) if "breach" in meta else None,
         shortage=shortage_from_json(meta.inner("shortage")) if "shortage" in meta else None,
         fields=tuple(_field_from_json(item, len(states)) for item in meta.inners("fields")) if "fields" in meta else (),
         messages=tuple(_message_from_json(item, len(states)) for item in listed),
@@ -226,6 +230,7 @@ def _meta_to_json(trace: Trace) -> dict[str, Any]:
         "run": dict(trace.run),
         **({"outage": _plain(trace.outage)} if trace.outage else {}),
         **({"dead_end": _plain(trace.dead_end)} if trace.dead_end else {}),
+        **({"breach": _plain(trace.breach)} if trace.breach else {}),
         **({"shortage": _plain(trace.shortage)} if trace.shortage else {}),
         **({"fields": _plain(trace.fields)} if trace.fields else {}),
         **({"false_in": list(trace.false_in)} if trace.false_in else {}),
@@ -273,9 +278,7 @@ def _why_from_json(why: Reader) -> Why:
     """An explanation. Those of earlier releases lack `happened`, `change` and `codes`."""
     witnesses = tuple(item.record(Witness) for item in why.inners("witnesses"))
     trial = _trial_from_json(why.inner("trial")) if "trial" in why else None
-    return why.record(
-        Why, ("happened", "change", "codes", "failure", "blame", "is_own"), witnesses=witnesses, trial=trial
-    )
+    return why.record(Why, ("happened", "change", "failure", *OPTIONAL), witnesses=witnesses, trial=trial)
 
 
 def _trial_from_json(trial: Reader) -> Trial | None:

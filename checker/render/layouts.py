@@ -13,13 +13,15 @@ from clusterproof.checker.results.trace import Trace
 def trace_layout(trace: Trace) -> Layout:
     """The nodes of a cluster that lacks room, the lanes of its pods if they explain the trace, or else its steps.
 
-    A picture must show each step of the user's own components. The nodes show none, and the lanes only faults.
+    A picture must show the user's own components. The nodes do not, nor do the lanes of a trace with a process,
+    or of one from an earlier release.
     """
-    if trace.why and trace.why.is_own:
-        return steps_layout(*focused(trace))
     own = [each for each in trace.steps if each.is_own]
-    if trace.shortage and not own and not (trace.dead_end and trace.dead_end.is_deadlock):
+    is_blamed = trace.why is not None and trace.why.is_own
+    if trace.shortage and not (own or is_blamed or (trace.dead_end and trace.dead_end.is_deadlock)):
         return shortage_layout(trace.shortage)
-    if (pods := trace.dead_end or trace.outage) and all(each.fault for each in own):
+    needs_own_lanes = is_blamed or any(each.place or not each.fault for each in own)
+    pods = trace.pod_lanes
+    if pods and (pods.components or pods.blame or not needs_own_lanes):
         return layout_of(pods)
     return steps_layout(*focused(trace))

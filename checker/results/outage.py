@@ -17,6 +17,7 @@ class PodStatus(Enum):
     TERMINATING = "terminating"
     """It is deleted, and may answer until its container stops."""
     STOPPED = "stopped"
+    LEFT_RUNNING = "removed, but still runs"
     CRASHED = "crashed"
     NOT_READY = "not ready"
     NODE_DOWN = "node is down"
@@ -29,7 +30,7 @@ class PodCell:
     status: PodStatus = PodStatus.ABSENT
     node: str = ""
     is_hit: bool = False
-    """Whether the step of this moment takes it away."""
+    """Whether the step of this moment takes it away, or is a component's step that changes it."""
     cause: str = ""
     """What it waits for, or why it stays, if the moment lasts for ever."""
 
@@ -42,7 +43,7 @@ class Moment:
     why: str = ""
     """What allows the step, or what follows from it."""
     event: int | None = None
-    """The position of the event that causes the step; None if it only shows what follows."""
+    """The position in `Outage.lanes` of what causes the step; None if it only shows what follows."""
     seconds: int | None
     """The time since the first event; None before it, after a repair, and without a clock."""
     pods: tuple[PodCell, ...]
@@ -58,11 +59,11 @@ class Moment:
 
 @frozen(kw_only=True)
 class Outage:
-    """How a Service, an address or a workload goes down, or gets into a dead end."""
+    """How a Service, an address or a workload goes down, gets into a dead end, or breaks a claim."""
 
     subject: str
     claim: str = ""
-    """What should become true, in a dead end; empty in an outage."""
+    """What should be or become true; empty in an outage."""
     needed: int
     """The number of pods that it needs."""
     seconds: int | None
@@ -78,3 +79,12 @@ class Outage:
     """Sentences for the picture, such as the window."""
     is_deadlock: bool = False
     """Whether a pod without a node and its clients hold each other up, which a picture of nodes would not show."""
+    components: tuple[str, ...] = ()
+    """The user's components that take steps, and the built-in ones that the blame names."""
+    blame: tuple[str, ...] = ()
+    """With own code, `Why.blame` with the names of these pods."""
+
+    @property
+    def lanes(self) -> tuple[str, ...]:
+        """The headings of the lanes above the pods."""
+        return (*self.events, *self.components)

@@ -131,6 +131,10 @@ class Why:
     """In a cluster, sentences that name the guilty steps, each with its component and its objects."""
     is_own: bool = False
     """Whether they name a step of the user, or one that is missing because the user has changed its action."""
+    culprits: tuple[str, ...] = ()
+    """The actions that they blame, each with the fields that it changes. These are equal for all replicas."""
+    workloads: str = ""
+    """If the claim is about pods, its objects with each pod replaced by its workload."""
     trial: Trial | None = None
     """What became of the changes that are patches; None if nobody has tried them."""
 
@@ -193,6 +197,8 @@ class Trace(Displayed):
     """The few steps that matter, if the trace shows an outage of a cluster."""
     dead_end: Outage | None = None
     """The same for a cluster that stops or loops while the claim is false."""
+    breach: Outage | None = None
+    """The same for any other safety property of a cluster with own actions or properties."""
     shortage: Shortage | None = None
     """The nodes and their pods at the end, if the claim is false because pods find no room."""
     focus: tuple[str, ...] = ()
@@ -225,6 +231,11 @@ class Trace(Displayed):
         if self.cells and self.object_name.startswith(("Node/", "Pod/")):
             return tuple(dict.fromkeys(workload for workload, _ in self.cells))
         return (self.object_name,)
+
+    @property
+    def pod_lanes(self) -> Outage | None:
+        """The lanes of its pods, if it has any."""
+        return self.dead_end or self.outage or self.breach
 
     @property
     def faults(self) -> int:

@@ -63,7 +63,9 @@ def explained(system: System[Any]) -> Why:
     """Return the explanation of the first counterexample, whose picture must name the same steps."""
     trace = next(trace for each in check_system(system, audit=False).properties for trace in each.traces)
     drawn = " ".join(each.text for each in trace_layout(trace).shapes if isinstance(each, Label))
-    assert all(sentence in drawn for sentence in trace.why.blame)
+    sentences = trace.pod_lanes.blame
+    assert len(sentences) == len(trace.why.blame)
+    assert all(sentence in drawn for sentence in sentences)
     return trace.why
 
 

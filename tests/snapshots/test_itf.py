@@ -61,6 +61,7 @@ FIELDS[Trial] = {
     "events": texts,
     "still_refuted": tuples_of(RefutedCell),
 }
+FIELDS[Why] |= {"culprits": texts, "workloads": text}
 FIELDS[Why]["trial"] = st.none() | st.builds(Trial, **FIELDS[Trial])
 FIELDS[TraceStep] = {
     **dict.fromkeys(("lane", "component", "action", "choices", "doc", "process", "line", "place"), text),
@@ -80,6 +81,7 @@ FIELDS[Trace] = {
     "focus": texts,
     "outage": st.none(),  # test_outage_pictures.py reads one back
     "dead_end": st.none(),
+    "breach": st.none(),
     "shortage": st.none(),  # test_shortage_pictures.py reads one back
     "fields": st.just(()),  # test_step_pictures.py reads some back
     "false_in": st.sampled_from([(), (0,)]),

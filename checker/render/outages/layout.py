@@ -104,9 +104,7 @@ class _Canvas:
         self.narrow = count - 1 if outage.moments[-1].is_for_ever else count
         """The number of columns before the wide one."""
         room = MAX_WIDTH - 2 * MARGIN - (count - self.narrow) * FOR_EVER
-        names = (
-            width_of(printable(each), 14, is_bold=each in outage.events) for each in (*outage.events, *outage.pods)
-        )
+        names = (width_of(printable(each), 14, is_bold=each in outage.lanes) for each in (*outage.lanes, *outage.pods))
         wanted = math.ceil(max(names, default=0)) + 2 * GAP
         self.headings = max(MIN_HEADINGS, min(MAX_HEADINGS, wanted, room - self.narrow * MIN_COLUMN))
         self.column = max(MIN_COLUMN, min(MAX_COLUMN, (room - self.headings) // max(1, self.narrow)))
@@ -115,6 +113,8 @@ class _Canvas:
         self.shapes: list[Shape] = []
         self.bottoms: dict[int, float] = {}
         """The lower edge of the box in each column that has one."""
+        self.crossings: dict[int, float] = {}
+        """Where the room begins below the arrows that cross a column."""
 
     def layout(self) -> Layout:
         """Draw everything."""
@@ -122,6 +122,8 @@ class _Canvas:
         self._paragraph(outage_title(outage), 22, INK, is_bold=True)
         if outage.claim:
             self._paragraph(f"expected: {outage.claim}", 15, INK)
+        for sentence in outage.blame:
+            self._paragraph(sentence, 15, RED)
         for note in outage.notes:
             self._paragraph(note, 14, GREY)
         self.y += 16
@@ -133,7 +135,7 @@ class _Canvas:
             )
         below = self.y + GAP
         self.y += GAP
-        for event in range(len(outage.events)):
+        for event in range(len(outage.lanes)):
             self._event_lane(event)
         self._consequences(below)
         self._pod_lanes()
@@ -170,6 +172,8 @@ class _Canvas:
     def _cell(self, cell: _Cell, box: Box, *, is_crossed: bool) -> None:
         is_bold, room, middle = cell.fill == RED, box.width - 4, box.x + box.width / 2
         fits = width_of(cell.text + cell.more, 13, is_bold=is_bold) <= room
+        if self.outage.components:  # the node often explains what a component does, so it may take a second line
+            fits = fits or width_of(cell.more, 13, is_bold=is_bold) <= room
         text = cell.text + cell.more if fits else cell.text
         if is_crossed and width_of(text, 13, is_bold=is_bold) <= self.column - 7:
             middle = box.x + (self.column - 3) / 2
@@ -200,7 +204,7 @@ class _Canvas:
         heights = {column: max(len(lines), 2) * LINE + 14 for column, lines in captions.items()}
         height = max(heights.values(), default=BAR)
         middle = self.y + height / 2
-        self._heading(self.outage.events[event], height, colour)
+        self._heading(self.outage.lanes[event], height, colour)
         for column, lines in captions.items():
             fill = colour if column == first else WHITE
             top = middle - heights[column] / 2
@@ -211,13 +215,16 @@ class _Canvas:
         for earlier, later in pairwise(steps):
             start, end = self._left(earlier + 1) - INSET, self._left(later) + INSET - 1
             self.shapes.append(Line((start, middle), (end, middle), colour))
+            for column in range(earlier + 1, later):
+                self.crossings[column] = middle + GAP
         self.y += height + 2 * GAP
 
     def _consequences(self, top: float) -> None:
         """The steps without an event have no box, and stand right above the pods."""
         moments = enumerate(self.outage.moments)
         captions = {column: self._caption(each, INK) for column, each in moments if each.event is None}
-        self.y = max([self.y, *(top + len(lines) * LINE for lines in captions.values())])
+        bottoms = (self.crossings.get(column, top) + len(lines) * LINE for column, lines in captions.items())
+        self.y = max([self.y, *bottoms])
         for column, lines in captions.items():
             self._write(lines, column, self.y - len(lines) * LINE / 2)
         self.y += 2 * GAP
@@ -234,7 +241,9 @@ class _Canvas:
                 each.pods[number].status.value or "absent": None for each in self.outage.moments if each.is_in_loop
             }
             if len(turns) > 1:
-                cells[-1] = _Cell(f"{series(turns)} in turn", *BROKEN)
+                cells[-1] = _Cell(
+                    "replaced again and again" if "absent" in turns else f"{series(turns)} in turn", *BROKEN
+                )
             self._bar(name, cells, is_crossed=True)
             for line in wrapped(self.outage.moments[-1].pods[number].cause, FOR_EVER - 16, 13):
                 self.shapes.append(Label(self._left(self.narrow) + 8, self.y + 3, line, 13, RED, is_centred=False))

@@ -5,14 +5,14 @@ from __future__ import annotations
 from clusterproof.checker.render.itf_reading import Reader, TraceFileError
 from clusterproof.checker.results.outage import Moment, Outage, PodCell, PodStatus
 
-OPTIONAL = ("claim", "cause", "is_in_loop", "is_for_ever", "is_deadlock")
+OPTIONAL = ("claim", "cause", "is_in_loop", "is_for_ever", "is_deadlock", "components", "blame")
 """The fields that earlier releases did not write."""
 
 
 def outage_from_json(data: Reader) -> Outage:
     """Raises TraceFileError for an outage that cannot be drawn."""
     outage = data.record(Outage, OPTIONAL, moments=tuple(map(_moment, data.inners("moments"))))
-    events = (None, *range(len(outage.events)))
+    events = (None, *range(len(outage.lanes)))
     fit = all(len(each.pods) == len(outage.pods) and each.event in events for each in outage.moments)
     if not (outage.moments and fit):
         raise TraceFileError(f"{data.place}: 'moments' do not fit 'pods' and 'events'; write the trace again")

@@ -20,10 +20,14 @@ def how_long(outage: Outage) -> str:
 
 def outage_title(outage: Outage) -> str:
     """Such as `Service/web is down for 10s: rollout, then drain`."""
+    events = ", then ".join(outage.events)
+    if outage.claim and not outage.stays_down:
+        when = f"after {events}" if events else "without any fault"
+        return printable(f"A property of {outage.subject} fails {when}")
+    verb = f"is down{how_long(outage)}"
     if outage.claim:
         verb = "never settles" if any(each.is_in_loop for each in outage.moments) else "is stuck"
-        return printable(f"{outage.subject} {verb}: {', then '.join(outage.events) or 'without any fault'}")
-    return printable(f"{outage.subject} is down{how_long(outage)}: {', then '.join(outage.events)}")
+    return printable(f"{outage.subject} {verb}: {events or 'without any fault'}")
 
 
 def time_of(moment: Moment) -> str:
@@ -39,6 +43,9 @@ def outage_lines(outage: Outage, width: int, heading: str = "steps", names: Shor
         start = "" if number else heading
         time = f"{time_of(moment):>{time_width}}  " if time_width else ""
         head = f"  {start:10}{time}{moment.ready:>{count_width}} ready  {'DOWN' if moment.is_down else '':4}  "
-        text = printable(names.sentence(f"{moment.text} ({moment.why})" if moment.why else moment.text))
+        text = f"{moment.text} ({moment.why})" if moment.why else moment.text
+        if moment.event is not None and moment.event >= len(outage.events):
+            text = f"{outage.lanes[moment.event]}: {text}"
+        text = printable(names.sentence(text))
         room = max(width, 2 * len(head))
         yield from wrap(text, room, initial_indent=head, subsequent_indent=" " * len(head), break_on_hyphens=False)

@@ -14,7 +14,7 @@ from clusterproof.checker.reports.terminal.layout import Terminal
 from clusterproof.checker.results.cell import WORKER_LOST
 from clusterproof.checker.results.result import PropertyResult
 from clusterproof.checker.results.shortage import Shortage
-from clusterproof.checker.results.trace import Trace
+from clusterproof.checker.results.trace import Trace, Why
 from clusterproof.checker.results.verdict import Verdict
 from clusterproof.data_classes import frozen
 from clusterproof.groups import grouped
@@ -184,15 +184,15 @@ def repeated_traces(properties: Iterable[PropertyResult]) -> dict[int, Trace]:
 
 
 def _flaw(trace: Trace) -> object:
-    """What tells the flaws of one finding apart: their events, their workloads, and the changes that they need."""
+    """What tells the flaws of one finding apart: their events, workloads, guilty actions, and needed changes."""
     if trace.shortage:
         return None  # each shortage is a finding of its own
-    kind, _, name = trace.object_name.partition("/")
-    changes = frozenset(trace.why.change if trace.why else ())
+    (kind, _, name), why = trace.object_name.partition("/"), trace.why or Why(says="")
+    cause = _events(trace), frozenset(trace.cells), why.culprits if why.is_own else ()
     if kind == "Node" and not trace.is_whole:
-        return _events(trace), frozenset(trace.cells), frozenset(each.replace(name, "") for each in changes)
-    is_replica = kind == "Pod" and bool(trace.cells or changes)  # either of these names the pod's workload
-    return _events(trace), frozenset(trace.cells), changes, kind if is_replica else trace.object_name
+        return cause, frozenset(each.replace(name, "") for each in why.change)
+    is_named = kind == "Pod" and bool(trace.cells or why.change)  # either of these names the pod's workload
+    return cause, frozenset(why.change), kind if is_named else (why.workloads or trace.object_name, why.culprits)
 
 
 def _order(finding: Finding) -> tuple[bool, int, bool, int, bool]:

@@ -3,17 +3,28 @@
 from __future__ import annotations
 
 from collections.abc import Collection, Sequence
+from copy import copy
+from functools import cached_property
+
+from attrs import evolve
 
 from clusterproof.checker.render.phrases import SAFETY_KINDS
-from clusterproof.checker.results.trace import Change
-from clusterproof.checker.search.outages.deviations import Effect, Originals
+from clusterproof.checker.results.trace import Change, Why
+from clusterproof.checker.search.outages.deviations import Effect, Omission, Originals
+from clusterproof.checker.search.outages.involved import with_workloads_for_pods
+from clusterproof.checker.search.outages.snapshots import Snapshot
+from clusterproof.checker.search.replay.deadlocks import current_labels
 from clusterproof.checker.search.replay.differences import Differences
 from clusterproof.checker.search.shared.answers import Counterexample
+from clusterproof.groups import grouped
+from clusterproof.models.kubernetes.state import Cluster
+from clusterproof.models.kubernetes.state.names import PodId
 from clusterproof.runtime.external_inputs import is_built_in
 from clusterproof.runtime.instances import Instance
-from clusterproof.wording import counted, dashed, series
+from clusterproof.wording import counted, dashed, series, some_of
 
 MAX_CHANGES = 2
+MAX_PROCESSES = 3
 
 
 class Blame:
@@ -28,21 +39,70 @@ class Blame:
         self._steps = {at: step for at, (step, _) in enumerate(found.path.steps, start=1)}
         self._shown = shown
         self._focus = focus
+        self._subject = found.instance.object_name
         self._is_safety = found.instance.prop.kind in SAFETY_KINDS
         self._is_own_goal = not (self._is_safety or is_built_in(found.instance.prop.function))
         last = len(self._steps)
         self._settled = last if found.loop_from is None else found.loop_from
         self._breaking = last if self._is_safety and last and self._steps[last].action else None
+        self._guilty = sorted(at for at in {self._own_step(), self._breaking} if at is not None)
+        self.snapshots: Sequence[Snapshot] = ()
+        """Without them, pods have the names of the trace."""
 
-    def sentences(self) -> tuple[tuple[str, ...], bool]:
-        """See `Why.blame` and `Why.is_own`."""
-        guilty = {at for at in (self._own_step(), self._breaking) if at is not None}
-        omission = self._omission()
-        is_own = bool(omission) or any(self._steps[at].is_own for at in guilty)
-        sentences = (*map(self._sentence, sorted(guilty)), *filter(None, [omission]))
-        return sentences or self._never_undone(), is_own
+    def added_to(self, why: Why) -> Why:
+        """The explanation with the blame."""
+        if "Pod/" in self._subject and isinstance(c := self._differences.compiled.schema.state(self._rows[0]), Cluster):
+            why = evolve(why, workloads=with_workloads_for_pods(c, self._subject))
+        return evolve(why, blame=self.sentences(), is_own=self.is_own, culprits=self._culprits())
 
-    def _never_undone(self) -> tuple[str, ...]:
+    def for_picture(self, snapshots: Sequence[Snapshot]) -> Blame:
+        """A copy that calls each pod as its lane does."""
+        renamed = copy(self)
+        renamed.snapshots = snapshots
+        return renamed
+
+    @property
+    def is_own(self) -> bool:
+        """See `Why.is_own`."""
+        return self._omission is not None or any(self._steps[at].is_own for at in self._guilty)
+
+    def sentences(self) -> tuple[str, ...]:
+        """See `Why.blame`."""
+        sentences = [*map(self._sentence, self._guilty)]
+        if self._omission:
+            sentences.append(self._sentence_on_omission(*self._omission))
+        if not sentences and self._never_undone:
+            at, lasting = self._never_undone
+            who, deeds = _actor(self._steps[at]), self._deeds(at, lasting)
+            sentences.append(f"In step {self.number(at)}, {who} {deeds}. No later step undoes that.")
+        return tuple(sentences)
+
+    def named_steps(self) -> list[int]:
+        """The steps whose numbers the sentences have."""
+        if self._omission:
+            wait, _ = self._omission
+            return self._guilty + [at for at in self._shown if wait and at < wait][-1:]
+        return self._guilty or ([self._never_undone[0]] if self._never_undone else [])
+
+    def _culprits(self) -> tuple[str, ...]:
+        """See `Why.culprits`."""
+        found = {str(self._omission[1].action)} if self._omission else set()
+        for at in self._guilty if self._omission else self.named_steps():
+            changes = (each for each in self._effect(at) if each.object_name in self._focus)
+            fields = {each.object_name.partition("/")[0] + each.path for each in changes}
+            found.add(f"{self._steps[at].action}({', '.join(sorted(fields))})")
+        return tuple(sorted(found))
+
+    def number(self, at: int) -> int:
+        """The number of a step in the trace."""
+        return self._shown.index(at) + 1
+
+    def deeds_at(self, at: int) -> str:
+        """What a step did."""
+        return self._deeds(at, self._effect(at))
+
+    @cached_property
+    def _never_undone(self) -> tuple[int, Effect] | None:
         """The last own step whose change to an object of an own goal lasts. The cause may still lie in Kubernetes."""
         for at, step in reversed(self._steps.items()) if self._is_own_goal else ():
             if step.is_own and not step.fault and not self._originals.is_replaced(step):
@@ -51,9 +111,8 @@ class Blame:
                     since = self._differences.between(self._rows[at - 1], row)
                     lasting = tuple(each for each in lasting if each in since)
                 if lasting:
-                    number = self._shown.index(at) + 1
-                    return (f"In step {number}, {_actor(step)} {self._deeds(lasting)}. No later step undoes that.",)
-        return ()
+                    return at, lasting
+        return None
 
     def _own_step(self) -> int | None:
         """The last own step that differs from the built-in action, or else that changes an object of the claim.
@@ -69,44 +128,81 @@ class Blame:
         added = (at for at in own if not self._originals.is_replaced(self._steps[at]) and self._is_in_focus(at))
         return max((at for at in added if self._is_safety or at > self._settled), default=None)
 
-    def _omission(self) -> str:
-        """The sentence on a built-in step that is missing at the end, or else where time passes; empty if none is."""
-        waits = [at for at, step in reversed(self._steps.items()) if step.action is None]
-        places = [] if self._is_safety else [("In the end", self._rows[self._settled :], True)]
+    @cached_property
+    def _omission(self) -> tuple[int | None, Omission] | None:
+        """A built-in step that is missing at the end (None), or else before a step in which time passes."""
+        waits: list[int | None] = [] if self._is_safety else [None]
         if self._breaking is None or not self._steps[self._breaking].is_own:
-            places += ((self._before(at), self._rows[at - 1 : at], False) for at in waits)
-        for when, rows, is_endless in places:
-            if missing := next(self._originals.omissions(rows, is_endless=is_endless), None):
-                but = "you have removed it" if missing.is_removed else "yours does nothing"
-                return f"{when}, the built-in {missing.action} would have {self._deeds(missing.effect)}, but {but}."
-        return ""
+            waits += (at for at, step in reversed(self._steps.items()) if step.action is None)
+        for wait in waits:
+            if missing := next(self._originals.omissions(self._rows_during(wait), is_endless=wait is None), None):
+                return wait, missing
+        return None
+
+    def _rows_during(self, wait: int | None) -> Sequence[str]:
+        return self._rows[self._settled :] if wait is None else self._rows[wait - 1 : wait]
+
+    def _sentence_on_omission(self, wait: int | None, missing: Omission) -> str:
+        """A process may have taken over from a removed action. The removal is then no mistake."""
+        when = "In the end" if wait is None else self._before(wait)
+        without_timers = tuple(each for each in missing.effect if (each.before, each.after) != ("due", "off"))
+        deeds = self._deeds(wait or self._settled, without_timers or missing.effect)
+        if missing.is_removed and (waiting := self._waiting_processes(self._rows_during(wait))):
+            return f"{when}, {waiting}. Nothing has {deeds} in place of {missing.action}."
+        but = "you have removed it" if missing.is_removed else "yours does nothing"
+        return f"{when}, the built-in {missing.action} would have {deeds}, but {but}."
+
+    def _waiting_processes(self, rows: Sequence[str]) -> str:
+        """Where the processes are in some rows; first those that have taken a step."""
+        steps = dict.fromkeys(each for row in rows for each in current_labels(self._differences.compiled, row))
+        labels = grouped((each.lane, f"{each.name} ({each.action.place})") for each in steps if each.action)
+        active = {each.lane for each in self._steps.values() if each.action and each.action.place}
+        clauses = []
+        for lane in sorted(labels, key=lambda each: each not in active):
+            verb = "waits at the label" if len(labels[lane]) == 1 else "repeats the labels"
+            clauses.append(f"your {lane} {verb} {series(labels[lane])}")
+        clauses += (f"your {lane} has ended" for lane in sorted(active - labels.keys()))
+        return some_of(clauses, MAX_PROCESSES) if clauses else ""
 
     def _before(self, at: int) -> str:
         number = sum(each < at for each in self._shown)
         return f"After step {number}" if number else "At the start"
 
     def _sentence(self, at: int) -> str:
-        number, effect = self._shown.index(at) + 1, self._effect(at)
+        number, effect = self.number(at), self._effect(at)
         start = f"Step {number} breaks it:" if at == self._breaking else f"In step {number},"
         who, instead = _actor(self._steps[at]), self._instead(at)
         if instead is None:
-            return f"{start} {who} {self._deeds(effect)}."
+            return f"{start} {who} {self._deeds(at, effect)}."
         nearest = min(instead, key=lambda other: len({*other} ^ {*effect}), default=())
         common = {*nearest} & {*effect}
         if common and common == {*nearest} != {*effect}:
             further = tuple(each for each in effect if each not in common)
-            return f"{start} {who} did what the built-in action does, but also {self._deeds(further)}."
-        built_in = self._deeds(nearest, common)
-        return f"{start} {who} {self._deeds(effect, common)}. The built-in action would have {built_in}."
+            return f"{start} {who} did what the built-in action does, but also {self._deeds(at, further)}."
+        built_in = self._deeds(at, nearest, common)
+        return f"{start} {who} {self._deeds(at, effect, common)}. The built-in action would have {built_in}."
 
-    def _deeds(self, effect: Effect, common: Collection[Change] = ()) -> str:
+    def _deeds(self, at: int, effect: Effect, common: Collection[Change] = ()) -> str:
         """What a step did. Of too many changes, those stay that set it apart, and then those that the claim reads."""
         without_label = [each for each in effect if each.path != ".at"]  # every step of a process moves its label
         ranked = sorted(without_label or effect, key=lambda each: (each in common, each.object_name not in self._focus))
-        deeds = [*map(_deed, ranked[:MAX_CHANGES])]
+        deeds = [_deed(each, self._name(at, each)) for each in ranked[:MAX_CHANGES]]
         if rest := ranked[MAX_CHANGES:]:
             deeds.append(f"made {counted(len(rest), 'more change')}")
         return series(deeds) if deeds else "changed nothing"
+
+    def _name(self, at: int, change: Change) -> str:
+        """What the trace or the picture calls the object of a change."""
+        kind, slash, key = change.object_name.partition("/")
+        kind = f"the {kind}" if " " in kind else kind
+        if self.snapshots and kind.rpartition(" ")[2] == "Pod":
+            is_new = kind == "Pod" and change.before is None and not change.path
+            if is_new and PodId(key) not in self.snapshots[at].state.pods:
+                return "a new pod"
+            for each in self.snapshots[at::-1]:
+                if name := each.names.get(PodId(key)):
+                    return kind.removesuffix("Pod") + name
+        return kind + slash + key
 
     def _effect(self, at: int) -> Effect:
         return self._differences.between(self._rows[at - 1], self._rows[at])
@@ -124,10 +220,9 @@ def _actor(step: Instance) -> str:
     return f"{'your ' if step.is_own else ''}{step.lane}.{step.name}"
 
 
-def _deed(change: Change) -> str:
-    """Such as `set .spec.nodeName of Pod/web-a to n1`. Each verb also fits after "would have"."""
-    name, path = change.object_name, change.path.strip()
-    name = f"the {name}" if " " in name.partition("/")[0] else name
+def _deed(change: Change, name: str) -> str:
+    """Such as `bound Pod/web-a to n1`. Each verb also fits after "would have"."""
+    path = change.path.strip()
     place = f"{path} of {name}" if path else name
     if change.before is None:
         return f"added {change.after} to {place}" if path else f"created {name}"
@@ -135,4 +230,8 @@ def _deed(change: Change) -> str:
         return f"removed {change.before} from {place}" if path else f"removed {name}"
     if not change.after:
         return f"cleared {place}" if change.before else f"changed {place}"
+    if path == ".spec.nodeName":
+        return f"bound {name} to {change.after}"
+    if (path, change.after) == (".status.conditions[Ready]", "True"):
+        return f"marked {name} as ready"
     return f"deleted {name}" if path == ".metadata.deletionTimestamp" else f"set {place} to {change.after}"

@@ -12,6 +12,7 @@ from clusterproof.checker.results.outage import Moment, Outage, PodCell, PodStat
 from clusterproof.checker.search.outages import captions
 from clusterproof.checker.search.outages.captions import Caption
 from clusterproof.checker.search.outages.events import Events
+from clusterproof.checker.search.outages.own_code import OwnCode
 from clusterproof.checker.search.outages.snapshots import Recording
 from clusterproof.checker.search.outages.waiting import for_ever
 from clusterproof.checker.search.walks.schedule import is_disturbance
@@ -39,10 +40,10 @@ class _Kept:
     hit: tuple[str, ...] = ()
 
 
-def outage_of(recording: Recording, during: int) -> Outage | None:
-    """The outage around the snapshot at a position; None if no fault or command comes before it."""
-    story = _Story(recording, during)
-    return story.outage() if story.events.starts and story.begins else None
+def outage_of(recording: Recording, during: int, own: OwnCode | None = None) -> Outage | None:
+    """The outage around the snapshot at a position; None if no fault, command or own step comes before it."""
+    story = _Story(recording, during, own)
+    return story.outage() if story.events.boxes() and story.begins else None
 
 
 def longest_outage(recording: Recording) -> Outage | None:
@@ -60,7 +61,8 @@ def longest_outage(recording: Recording) -> Outage | None:
 class _Story:
     """One outage of a recording. All numbers are positions of snapshots."""
 
-    def __init__(self, recording: Recording, during: int) -> None:
+    def __init__(self, recording: Recording, during: int, own: OwnCode | None) -> None:
+        self.own = own
         self.recording = recording
         self.snapshots = recording.snapshots
         assert self.snapshots[during].is_down
@@ -68,7 +70,8 @@ class _Story:
         self.begins = max((at + 1 for at in answering if at < during), default=0)
         self.ends = min((at for at in answering if at > during), default=None)
         until_end = enumerate(self.snapshots[: self.ends])
-        self.events = Events(self.snapshots, (at for at, each in until_end if each.step and is_disturbance(each.step)))
+        events = (at for at, each in until_end if each.step and is_disturbance(each.step))
+        self.events = Events(self.snapshots, events, own)
         steps = enumerate(self.snapshots[self.begins : self.ends and self.ends + 1], self.begins)
         self.repaired = next((at for at, each in steps if each.step and each.step.action in HEALS.values()), None)
         """The first repair during the outage. The clock does not say how long that takes."""
@@ -93,6 +96,8 @@ class _Story:
             seconds=seconds or None,
             stays_down=self.recording.is_final if self.ends is None else self.repaired is not None,
             events=self.events.names(),
+            components=self.events.components,
+            blame=self.own.sentences(self.snapshots) if self.own else (),
             pods=pods,
             moments=tuple(moments),
         )
@@ -115,7 +120,7 @@ class _Story:
         steps = [at for at in range(1, self.begins + 1) if self._lost(at)]
         recent = [at for at in steps if at > whole] or steps[-1:]  # routes may still lead to a pod that was replaced
         for (event, _, _), group in groupby(recent, key=self._kind_of_loss):
-            alike = [at for at in group if at not in self.events.starts]
+            alike = [at for at in group if at not in self.events.boxes()]
             if alike:
                 yield self._loss(alike, event)
 
@@ -178,7 +183,7 @@ class _Story:
 
     def _moment(self, kept: _Kept, pods: Sequence[str]) -> Moment:
         now = self.snapshots[kept.at]
-        first = self.events.starts[0]
+        first = min(self.events.boxes())
         has_time = self.recording.is_timed and first <= kept.at < (self.repaired or math.inf)
         return Moment(
             text=kept.caption.text,

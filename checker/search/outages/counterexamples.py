@@ -4,6 +4,7 @@ from __future__ import annotations
 
 from clusterproof.checker.results.outage import Outage
 from clusterproof.checker.search.outages.causes import outage_of
+from clusterproof.checker.search.outages.own_code import OwnCode
 from clusterproof.checker.search.outages.snapshots import Recording, Watched
 from clusterproof.checker.search.shared.answers import Counterexample
 from clusterproof.models.kubernetes.components.addresses import address_availability
@@ -12,7 +13,7 @@ from clusterproof.models.kubernetes.state import Cluster
 from clusterproof.runtime.compiled import Compiled
 
 
-def outage_in(compiled: Compiled, found: Counterexample) -> Outage | None:
+def outage_in(compiled: Compiled, found: Counterexample, own: OwnCode | None = None) -> Outage | None:
     """The outage at the end of a counterexample; None if its events have not caused one."""
     recording = Recording(compiled, found.path, _watched(compiled.system.initial_states[0], found))
     down = [at for at, each in enumerate(recording.snapshots) if each.is_down]
@@ -22,7 +23,7 @@ def outage_in(compiled: Compiled, found: Counterexample) -> Outage | None:
         recording.is_final = True
     elif recording.is_timed and recording.snapshots[-1].is_down:
         recording.go_on()
-    return outage_of(recording, down[-1])
+    return outage_of(recording, down[-1], own)
 
 
 def _watched(first: Cluster, found: Counterexample) -> Watched:

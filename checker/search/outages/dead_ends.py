@@ -1,9 +1,9 @@
-"""The pods of a counterexample to liveness: its events, what they change, and what then lasts or repeats for ever."""
+"""The pods of a counterexample to a claim: its events, what they change, and what breaks it or lasts for ever."""
 
 from __future__ import annotations
 
 from collections.abc import Collection, Iterator, Sequence
-from itertools import pairwise
+from itertools import pairwise, starmap
 
 import attrs
 
@@ -13,9 +13,11 @@ from clusterproof.checker.search.outages.captions import Caption
 from clusterproof.checker.search.outages.causes import MAX_PODS
 from clusterproof.checker.search.outages.events import Events
 from clusterproof.checker.search.outages.involved import clients_of_pending, pods_of, with_obstacles
+from clusterproof.checker.search.outages.own_code import OwnCode
 from clusterproof.checker.search.outages.snapshots import Recording, Watched
 from clusterproof.checker.search.outages.waiting import for_ever, refused_lanes
 from clusterproof.checker.search.shared.answers import Counterexample
+from clusterproof.checker.search.shared.monitor import LIVENESS
 from clusterproof.checker.search.walks.schedule import is_disturbance
 from clusterproof.groups import grouped
 from clusterproof.models.kubernetes.check_scope import HEALS
@@ -27,16 +29,22 @@ from clusterproof.wording import counted
 MAX_MOMENTS, MAX_IN_LOOP = 7, 4
 
 
-def dead_end_in(compiled: Compiled, found: Counterexample, says: str, false: Collection[int]) -> Outage | None:
-    """The lanes of a run that stops or loops; None if pods do not explain it. false: the rows with a false claim."""
+def dead_end_in(
+    compiled: Compiled, found: Counterexample, says: str, false: Collection[int], code: OwnCode | None = None
+) -> Outage | None:
+    """The lanes of a counterexample; None if pods do not explain it. false: the rows with a false claim."""
     rows = found.path.rows
     endless = [*map(compiled.schema.state, rows[-1:] if found.loop_from is None else rows[found.loop_from :])]
     if not isinstance(endless[0], Cluster):
         return None
     own = pods_of(endless[0], found.instance.object_name)
     pods = with_obstacles(own, endless) or [*endless[0].pods.ids]
+    if code:
+        pods += sorted({p for at in code.drawn for p in code.pods_at(at)} & {*endless[0].pods.ids} - {*pods})
     watched = Watched(name=found.instance.object_name or "the cluster", pods=pods, is_down=lambda _: False)
-    outage = _Story(Recording(compiled, found.path, watched), found.loop_from, false).outage(says)
+    outage = _Story(Recording(compiled, found.path, watched), found, false, code).outage(says)
+    if code and outage.pods:
+        return outage
     last = outage.moments[-1]
     has_cause = last.cause or any(each.cause for each in last.pods)
     has_unready = any(each.status not in (PodStatus.READY, PodStatus.ABSENT) for each in last.pods)
@@ -47,15 +55,19 @@ def dead_end_in(compiled: Compiled, found: Counterexample, says: str, false: Col
 class _Story:
     """All numbers are positions of snapshots."""
 
-    def __init__(self, recording: Recording, loop_from: int | None, false: Collection[int]) -> None:
+    def __init__(
+        self, recording: Recording, found: Counterexample, false: Collection[int], own: OwnCode | None
+    ) -> None:
+        self.own = own
+        self.is_endless = found.instance.prop.kind in LIVENESS
         self.recording = recording
         self.snapshots = recording.snapshots
         self.false = false
         self.last = len(self.snapshots) - 1
-        self.settled = self.last if loop_from is None else loop_from
+        self.settled = self.last if found.loop_from is None else found.loop_from
         steps = ((at, each.step) for at, each in enumerate(self.snapshots) if each.step)
         events = (at for at, step in steps if is_disturbance(step) or step.action in HEALS.values())
-        self.events = Events(self.snapshots, events)
+        self.events = Events(self.snapshots, events, own)
         self.boxes = self.events.boxes()
 
     def outage(self, says: str) -> Outage:
@@ -68,22 +80,29 @@ class _Story:
         for earlier, at in pairwise(sorted([0, *self.boxes, *shown])):
             if at in before and self.snapshots[at].pods == self.snapshots[earlier].pods:  # its column would be empty
                 shown.remove(at)
-        kept = sorted([0, *self.boxes, *shown])
+        kept = sorted({0, *self.boxes, *shown, 0 if self.is_endless else self.last})
         seen = [*dict.fromkeys(name for at in (*kept, self.last) for name in self.snapshots[at].pods)]
         seen += dict.fromkeys(refused_lanes(self.snapshots[-1], self.recording.watched.pods).values())
         lanes = self._lanes(seen)
-        end = self._end(lanes, "the marked steps repeat" if in_loop else "it stays like this")
+        moments = [self._moment(earlier, at, lanes) for earlier, at in pairwise([0, *kept])]
+        if self.is_endless:
+            moments.append(
+                self._end(lanes, "the marked steps repeat" if kept[-1] > self.settled else "it stays like this")
+            )
         left_out = {"more pod": len(seen) - len(lanes), "change": len(changes) - len(shown)}
+        left_out["own step"] = len({*self.own.positions} - {*kept}) if self.own else 0
         counts = " and ".join(counted(number, noun) for noun, number in left_out.items() if number)
         return Outage(
             subject=self.recording.watched.name,
             claim=says,
             needed=0,
             seconds=None,
-            stays_down=True,
+            stays_down=self.is_endless,
             events=self.events.names(),
             pods=tuple(lanes),
-            moments=(*(self._moment(earlier, at, lanes) for earlier, at in pairwise([0, *kept])), end),
+            moments=tuple(moments),
+            components=self.events.components,
+            blame=self.own.sentences(self.snapshots) if self.own else (),
             notes=(f"Not drawn: {counts}.",) if counts else (),
             is_deadlock=self._is_deadlock(),
         )
@@ -97,6 +116,9 @@ class _Story:
     def _end(self, lanes: Sequence[str], text: str = "") -> Moment:
         ready = len(self.snapshots[-1].ready)
         moment = Moment(text=text, seconds=None, pods=self._cells(self.last, lanes), ready=ready, is_down=True)
+        if self.own:  # a component may fight with the scheduler
+            bindings = starmap(captions.of_only_node, pairwise(self.snapshots[self.settled :]))
+            moment = attrs.evolve(moment, why=next(filter(None, bindings), ""))
         return for_ever(moment, lanes, self.snapshots[self.settled :], self.recording.watched.pods)
 
     def _lanes(self, seen: list[str]) -> list[str]:
@@ -105,7 +127,10 @@ class _Story:
             return seen
         cells = dict(zip(seen, self._end(seen).pods, strict=True))
         owners = {name: each.state.pods[p].owner for each in self.snapshots for p, name in each.names.items()}
-        ranked = sorted(seen, key=lambda name: (not cells[name].cause, cells[name].status is PodStatus.READY))
+        touched = self.own.touched_lanes(self.snapshots) if self.own else set()
+        ranked = sorted(
+            seen, key=lambda name: (name not in touched, not cells[name].cause, cells[name].status is PodStatus.READY)
+        )
         kinds = grouped(((owners.get(name, name), cells[name].status), name) for name in ranked)
         chosen = [*dict.fromkeys([*(names[0] for names in kinds.values()), *ranked])][:MAX_PODS]
         return [name for name in seen if name in chosen]
@@ -129,6 +154,10 @@ class _Story:
         before, now = self.snapshots[max(0, at - 1)], self.snapshots[at]
         return {p: name for p, name in before.names.items() if name in before.ready and name not in now.ready}
 
+    def _changed(self, at: int) -> list[str]:
+        before, now = self.snapshots[at - 1].pods, self.snapshots[at].pods
+        return [name for name in {**before, **now} if before.get(name) != now.get(name)]
+
     def _cells(self, at: int, lanes: Sequence[str]) -> tuple[PodCell, ...]:
         return tuple(self.snapshots[at].pods.get(name, PodCell()) for name in lanes)
 
@@ -145,7 +174,8 @@ class _Story:
         return captions.of_loss(now.step, cause, deleted[0], [*lost.values()], self.snapshots[at - 1], now), event
 
     def _moment(self, earlier: int, at: int, lanes: Sequence[str]) -> Moment:
-        now, hit = self.snapshots[at], self._lost(at).values()
+        now = self.snapshots[at]
+        hit = self._changed(at) if self.own and at in self.own.drawn else [*self._lost(at).values()]
         caption, event = self._caption(earlier, at)
         return Moment(
             text=caption.text,

@@ -7,16 +7,18 @@ from collections.abc import Iterable, Sequence
 
 from clusterproof.checker.search.outages import captions
 from clusterproof.checker.search.outages.captions import Caption
+from clusterproof.checker.search.outages.own_code import OwnCode
 from clusterproof.checker.search.outages.snapshots import Snapshot
 from clusterproof.models.kubernetes.components import (
     daemonset_controller,
+    faults,
     garbage_collector,
     kubectl,
     replicaset_controller,
     statefulset_controller,
 )
 from clusterproof.models.kubernetes.state import Cluster
-from clusterproof.models.kubernetes.state.names import DaemonSetId, DeploymentId, PodId, StatefulSetId
+from clusterproof.models.kubernetes.state.names import DaemonSetId, DeploymentId, NodeId, PodId, StatefulSetId
 from clusterproof.runtime.instances import Instance
 from clusterproof.wording import some_of
 
@@ -29,13 +31,18 @@ _WORKLOAD_CONTROLLERS = {
 class Events:
     """The faults and commands of a run. All numbers are positions of snapshots."""
 
-    def __init__(self, snapshots: Sequence[Snapshot], positions: Iterable[int]) -> None:
+    def __init__(self, snapshots: Sequence[Snapshot], positions: Iterable[int], own: OwnCode | None) -> None:
         self._snapshots = snapshots
         self._steps = {at: each.step for at, each in enumerate(snapshots) if each.step is not None}
-        found = [*positions]
+        self._numbered = own.captions(snapshots) if own else {}
+        in_own_lanes = self._numbered.keys() & (own.positions if own else ())
+        found = [at for at in positions if at not in in_own_lanes]
         self.ends = self._uncordons(found)
         """For each uncordon before a further event, the drain that it ends. Both share a lane."""
         self.starts = [at for at in found if at not in self.ends]
+        self._actors = {at: _actor(self._steps[at]) for at in self._numbered if at not in (*found, *self.ends)}
+        self.components = tuple(dict.fromkeys(self._actors.values()))
+        """See `Outage.components`."""
 
     def _uncordons(self, events: Sequence[int]) -> dict[int, int]:
         drains, ends = {}, {}
@@ -47,9 +54,13 @@ class Events:
         return {at: drain for at, drain in ends.items() if drain in events and at < max(events)}
 
     def boxes(self) -> dict[int, tuple[Caption, int]]:
-        """The words for each start and end, with its event."""
+        """The words for each start, each end and each step of a component, with its event."""
         ends = {at: (captions.of_uncordon(self._steps[at]), drain) for at, drain in self.ends.items()}
-        return {at: (self._words(at)[1], at) for at in self.starts} | ends
+        boxes = {at: (self._words(at)[1], at) for at in self.starts} | ends
+        for at, numbered in self._numbered.items():
+            caption, event = boxes.get(at, (Caption(numbered.text), at))
+            boxes[at] = Caption(caption.text, "; ".join(filter(None, [numbered.why, caption.why]))), event
+        return boxes
 
     def kind(self, event: int | None) -> str:
         """Such as `rollout`; empty without an event."""
@@ -57,6 +68,8 @@ class Events:
 
     def lane(self, event: int | None) -> int | None:
         """See `Moment.event`."""
+        if event in self._actors:
+            return len(self.starts) + self.components.index(self._actors[event])
         return None if event is None else self.starts.index(event)
 
     def names(self) -> tuple[str, ...]:
@@ -64,14 +77,24 @@ class Events:
         counts = Counter(map(self.kind, self.starts))
         names = []
         for at in self.starts:
-            kind, target = self.kind(at), self._workloads(at)
+            kind, target = self.kind(at), self._workloads(at) or self._control_plane(at)
             if not target and counts[kind] > 1:
                 target = next(iter(captions.arguments_of(self._steps[at], self._snapshots[at - 1])), "")
             names.append(f"{kind} of {target}" if target else kind)
         return tuple(names)
 
     def _words(self, at: int) -> tuple[str, Caption]:
+        if node := self._control_plane(at):
+            return captions.of_control_plane(NodeId(node), self._snapshots[at].state)
         return captions.of_event(self._steps[at], self._snapshots[at - 1], self._snapshots[-1], self._workloads(at))
+
+    def _control_plane(self, at: int) -> str:
+        """Which of several control-plane nodes a step stops or starts. That is its choice, and no argument."""
+        before, after = self._snapshots[at - 1].state, self._snapshots[at].state
+        nodes = after.scope.control_planes
+        if len(nodes) == 1 or self._steps[at].action not in (faults.stop_control_plane, faults.start_control_plane):
+            return ""
+        return next((n for n in nodes if before.machines[n].up != after.machines[n].up), "")
 
     def _workloads(self, at: int) -> str:
         """The workloads that a command changes; empty for the only event of a run."""
@@ -85,6 +108,8 @@ class Events:
     def of_loss(self, at: int, p: PodId) -> int | None:
         """The last event that fits the loss of a pod; else the last one that has not ended and may concern the pod."""
         step, c = self._steps[at], self._snapshots[at - 1].state
+        if step.is_own and not step.fault and at not in self.starts:
+            return None
 
         def fits(event: Instance) -> bool:
             if step.action in captions.EVICTIONS:
@@ -98,6 +123,10 @@ class Events:
         running = (each for each in self.starts if each <= at and each not in ended)
         possible = [each for each in running if p in (_pods_of_workload(c, self._steps[each]) or [p])]
         return max([each for each in possible if fits(self._steps[each])] or possible, default=None)
+
+
+def _actor(step: Instance) -> str:
+    return f"your {step.component}" if step.is_own else step.component
 
 
 def _pods_of_workload(c: Cluster, event: Instance) -> Sequence[PodId]:

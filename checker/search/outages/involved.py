@@ -24,6 +24,12 @@ def pods_of(c: Cluster, subject: str) -> list[PodId]:
     return _with_siblings(c, [p for p in own if c.pods[p].awaited] or own)
 
 
+def with_workloads_for_pods(c: Cluster, subject: str) -> str:
+    """See `Why.workloads`."""
+    owners = {f"Pod/{p}": name for name, pods in _workloads(c).items() for p in pods}
+    return ", ".join(owners.get(each, each) for each in subject.split(", "))
+
+
 def _workloads(c: Cluster) -> dict[str, Sequence[PodId]]:
     pools: dict[str, Sequence[PodId]] = {each.name: each.pods for each in pod_pools(c.scope)}
     return pools | {j: each.pods for j, each in c.scope.jobs.items()}

@@ -12,6 +12,7 @@ from clusterproof.checker.results.outage import PodCell, PodStatus
 from clusterproof.checker.search.shared.breadth_first import Path
 from clusterproof.checker.search.simulator import LimitError, Simulator
 from clusterproof.data_classes import frozen
+from clusterproof.models.kubernetes.components.container_runtime import runs
 from clusterproof.models.kubernetes.components.endpoints import listens, serves
 from clusterproof.models.kubernetes.state import Cluster, ContainerState
 from clusterproof.models.kubernetes.state.names import PodId, pod_name
@@ -70,6 +71,7 @@ class Recording:
         self._system = compiled.system
         self._short_names = _short_names(watched.pods)
         self._uses: Counter[PodId] = Counter()
+        self._last_names: dict[PodId, str] = {}
         seconds = 0
         self._add(None, seconds, compiled.schema.state(path.rows[0]))
         for (instance, label), row in zip(path.steps, path.rows[1:], strict=True):
@@ -92,8 +94,25 @@ class Recording:
     def _add(self, step: Instance | None, seconds: int, c: Cluster) -> None:
         names = dict(self._names(c))
         pods = {name: PodCell(status=_status(c, p), node=c.pods[p].node or "") for p, name in names.items()}
+        if self.snapshots:
+            pods |= self._out_of_step(step, c, names)
+        self._last_names |= names
         is_down = self.watched.is_down(c)
         self.snapshots.append(Snapshot(step=step, seconds=seconds, state=c, names=names, pods=pods, is_down=is_down))
+
+    def _out_of_step(
+        self, step: Instance | None, c: Cluster, names: Mapping[PodId, str]
+    ) -> Iterator[tuple[str, PodCell]]:
+        """The containers that outlive their pods, and the pods whose containers the user's code has removed."""
+        before = self.snapshots[-1]
+        for p, name in self._last_names.items():
+            if p not in names and runs(c, p):
+                lane = f"old {name}" if name in names.values() else name
+                yield lane, PodCell(status=PodStatus.LEFT_RUNNING, node=c.containers[p].node or "")
+            elif p in names and p not in c.containers and _status(c, p) is PodStatus.STARTING:
+                is_removed = step is not None and step.is_own and p in before.state.containers
+                if is_removed or (p in before.names and name in before.having(PodStatus.STOPPED)):
+                    yield name, PodCell(status=PodStatus.STOPPED, node=c.pods[p].node or "")
 
     def _names(self, c: Cluster) -> Iterator[tuple[PodId, str]]:
         """The model uses the name of a deleted pod again. Kubernetes does that only in a StatefulSet."""

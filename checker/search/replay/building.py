@@ -8,12 +8,13 @@ from __future__ import annotations
 import inspect
 from collections.abc import Collection, Iterator, Sequence
 from types import CodeType
-from typing import Any
+from typing import TYPE_CHECKING, Any
 
 import attrs
 from attrs import field
 
 from clusterproof.checker.render.focus import is_event
+from clusterproof.checker.render.phrases import WITNESS_KINDS
 from clusterproof.checker.results.outage import Outage
 from clusterproof.checker.results.shortage import Shortage
 from clusterproof.checker.results.trace import Change, FieldHistory, Starved, Trace, TraceStep, Why, Witness, place_of
@@ -39,6 +40,10 @@ from clusterproof.runtime.inlined_lines import file_and_line
 from clusterproof.runtime.instances import Instance, PropertyInstance, text_of
 from clusterproof.system import BrokenClaim
 from clusterproof.wording import dashed
+
+if TYPE_CHECKING:
+    from clusterproof.checker.search.outages.blame import Blame
+    from clusterproof.checker.search.outages.own_code import OwnCode
 
 AVAILABILITY = ("service-available", "address-available", "entry-point-reachable")
 """The built-in properties whose counterexamples are outages."""
@@ -86,6 +91,7 @@ class _TraceBuilder:
     loop: list[int] = field(init=False)
     """The indexes of the rows in the loop; without a loop, that of the last row."""
     _follows_event: bool = field(init=False, default=True)
+    _blame: Blame | None = field(init=False, default=None)
 
     def __attrs_post_init__(self) -> None:
         self.differences = Differences(self.compiled)
@@ -112,10 +118,11 @@ class _TraceBuilder:
             steps = [with_single_messages(compiled, step, rows[number - 1], rows[number]) for step, number in pairs]
         starts = compiled.initial_rows()
         self._follows_event = any(map(is_event, steps))
+        self._blame = self._find_blame()
         why = self._why()
         false = {} if prop is RUN else false_states(compiled, found)
         marked = () if prop.kind == "reachable" else false
-        return Trace(
+        trace = Trace(
             property_name=prop.name,
             object_name=found.instance.object_name,
             kind=prop.kind,
@@ -138,8 +145,6 @@ class _TraceBuilder:
                 for one in promised
             ),
             why=why,
-            outage=self._outage(),
-            dead_end=self._dead_end(why.says, false),
             shortage=self._shortage(why),
             focus=self._focus(),
             run={
@@ -152,6 +157,7 @@ class _TraceBuilder:
                 **({TICKS: keeps_lengths} if compiled.schema.may_tick and not compiled.evaluator.timed else {}),
             },
         )
+        return self._with_lanes(trace, why.says, false)
 
     def _initial(self) -> tuple[str, ...]:
         compiled, row = self.compiled, self.found.path.rows[0]
@@ -166,13 +172,28 @@ class _TraceBuilder:
         rows = [self.found.path.rows[number] for number in numbers]
         return field_histories(self.compiled, rows, [self.serials[number] for number in numbers], reads)
 
-    def _dead_end(self, says: str, false: Collection[int]) -> Outage | None:
-        narration = self.compiled.system.narration
-        if self.found.instance.prop.kind not in LIVENESS or not narration.summarizes or narration.show:
-            return None
+    def _with_lanes(self, trace: Trace, says: str, false: Collection[int]) -> Trace:
+        if self._blame is None:
+            return trace
         from clusterproof.checker.search.outages.dead_ends import dead_end_in  # noqa: PLC0415  (loads the model)
 
-        return dead_end_in(self.compiled, self.found, says, false)
+        own = self._own_code(trace, self._blame)
+        trace = attrs.evolve(trace, outage=self._outage(own))
+        if trace.kind in LIVENESS:
+            return attrs.evolve(trace, dead_end=dead_end_in(self.compiled, self.found, says, false, own))
+        if own and not trace.outage:
+            return attrs.evolve(trace, breach=dead_end_in(self.compiled, self.found, says, false, own))
+        return trace
+
+    def _own_code(self, trace: Trace, blame: Blame) -> OwnCode | None:
+        """None without own code, and with the labels of a process or with messages, which only the steps show."""
+        from clusterproof.checker.search.outages.own_code import OwnCode  # noqa: PLC0415  (loads the model)
+
+        steps = [each for each in trace.steps if each.is_own]
+        is_own = steps or blame.is_own or not is_built_in(self.found.instance.prop.function)
+        if not is_own or trace.kind in WITNESS_KINDS or trace.messages or any(each.place for each in steps):
+            return None
+        return OwnCode(blame, dict(zip(self.shown, trace.steps, strict=True)))
 
     def _shortage(self, why: Why) -> Shortage | None:
         if why.is_own or not why.codes:  # only a cluster has codes
@@ -181,13 +202,13 @@ class _TraceBuilder:
 
         return shortage_in(self.compiled, self.found, why.codes)
 
-    def _outage(self) -> Outage | None:
+    def _outage(self, own: OwnCode | None) -> Outage | None:
         prop = self.found.instance.prop
         if prop.name not in AVAILABILITY or not is_built_in(prop.function):
             return None
         from clusterproof.checker.search.outages.counterexamples import outage_in  # noqa: PLC0415  (loads the model)
 
-        return outage_in(self.compiled, self.found)
+        return outage_in(self.compiled, self.found, own)
 
     def _focus(self) -> tuple[str, ...]:
         """The objects that the false claim reads or blames, if the system summarizes its fields as a cluster does."""
@@ -322,14 +343,14 @@ class _TraceBuilder:
             if one is not self.compiled.clock
         )
         notes += narration.explain(state, why.says)
-        blame, is_own = self._blame()
+        why = self._blame.added_to(why) if self._blame else why
         broken = BrokenClaim(
             property_name=instance.prop.name,
             says=why.says,
             about=(*instance.arguments, *blamed),
             object_name=instance.object_name,
             follows_event=self._follows_event,
-            is_own=is_own,
+            is_own=why.is_own,
         )
         diagnosis = narration.diagnose(state, broken)
         return attrs.evolve(
@@ -339,19 +360,17 @@ class _TraceBuilder:
             change=diagnosis.change,
             codes=diagnosis.codes,
             failure=diagnosis.failure,
-            blame=blame,
-            is_own=is_own,
         )
 
-    def _blame(self) -> tuple[tuple[str, ...], bool]:
+    def _find_blame(self) -> Blame | None:
         """Only a cluster needs this, because other traces show every step with all its changes."""
         prop, narration = self.found.instance.prop, self.compiled.system.narration
         is_cluster = narration.summarizes and not narration.show and not self.compiled.schema.is_own
         if not is_cluster or prop in (RUN, NO_DEADLOCK) or prop.kind == "reachable":
-            return (), False
+            return None
         from clusterproof.checker.search.outages.blame import Blame  # noqa: PLC0415  (loads the model)
 
-        return Blame(self.differences, self.found, self.shown, self._focus()).sentences()
+        return Blame(self.differences, self.found, self.shown, self._focus())
 
     def _never_chosen(self) -> Iterator[tuple[Instance, str]]:
         """For each fair action of the user in the loop, the first choice that would leave the loop."""

@@ -24,4 +24,11 @@ def with_changes_named(trace: Trace, changes: str) -> Trace:
     def noted(picture: Outage | None) -> Outage | None:
         return picture and attrs.evolve(picture, notes=(changes, *picture.notes))
 
-    return attrs.evolve(trace, why=why, outage=noted(trace.outage), dead_end=noted(trace.dead_end), shortage=None)
+    return attrs.evolve(
+        trace,
+        why=why,
+        outage=noted(trace.outage),
+        dead_end=noted(trace.dead_end),
+        breach=noted(trace.breach),
+        shortage=None,
+    )

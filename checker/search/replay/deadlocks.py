@@ -9,17 +9,25 @@ from clusterproof.errors import SpecError, TimeIsRead, UserCodeError
 from clusterproof.processes.process import Process
 from clusterproof.refusals import refusals_of
 from clusterproof.runtime.compiled import Compiled
+from clusterproof.runtime.instances import Instance
 
 
-def waiting_processes(compiled: Compiled, row: str) -> Iterator[str]:
-    """A line for each process that has not ended, in a state without steps."""
+def current_labels(compiled: Compiled, row: str) -> Iterator[Instance]:
+    """The next step of each process that has not ended."""
     state = compiled.schema.state(row)
     for instance in compiled.instances:
         action = instance.action
         if action is None or not isinstance(action.component, Process) or not action.place:
             continue
-        if action.component.at(state, *instance.arguments) != action.name:
-            continue
+        if action.component.at(state, *instance.arguments) == action.name:
+            yield instance
+
+
+def waiting_processes(compiled: Compiled, row: str) -> Iterator[str]:
+    """A line for each process that has not ended, in a state without steps."""
+    for instance in current_labels(compiled, row):
+        action = instance.action
+        assert action is not None
         refusals = refusals_of(compiled, row, instance)
         reasons = [str(each) if each.place else f"{action.place}: {each}" for each in refusals]
         yield f"{instance.lane} waits at {' or at '.join(reasons) or f'{action.place}: its step changes nothing'}"
