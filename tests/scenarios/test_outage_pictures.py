@@ -215,6 +215,6 @@ def dead_end_after(folder: Path, manifests: str, commands: list[str], *actions: 
         commands = commands[len(given) :]
         rows.append(step.row)
         taken.append((step.instance, step.label))
-    about = PropertyInstance(prop=RUN, object_name="Deployment/db")
+    about = PropertyInstance(prop=attrs.evolve(RUN, kind="eventually_always"), object_name="Deployment/db")
     found = Counterexample(instance=about, says="", path=Run(steps=tuple(taken), rows=tuple(rows)))
     return dead_end_in(compiled, found, "db is ready", ())

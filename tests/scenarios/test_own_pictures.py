@@ -166,6 +166,7 @@ def test_an_outage_needs_no_event() -> None:
     assert not is_table(trace)
 
 
+@pytest.mark.filterwarnings("ignore:.*--timing ticks")
 def test_a_process_in_place_of_an_action_is_blamed_at_its_label() -> None:
     """The mended process lacks the built-in action, too."""
 
