@@ -103,6 +103,29 @@ class Source:
             rendered = rendered_for_test(attrs.evolve(self.asked, stored_by=Release.V0_6)).rendered
         return attrs.evolve(self, request=attrs.evolve(self.request, rendered=rendered)).stored_by(Release.V0_6)
 
+    def as_asked(self, asked: Request) -> Source:
+        """The source for the request that a trace keeps, which has the faults and commands of its events."""
+        source = self
+        if asked.rendered_by <= Release.V0_6:
+            source = source.guessed_as_in_0_6() or source
+        if asked.dumps_read_by < Release.V0_8 and source.reads_more_than_0_7:
+            source = source.stored_by(Release.V0_7)
+        kept = {name: getattr(asked, name) for name in ("faults", "actions", "settings", "group", "reductions")}
+        request = attrs.evolve(source.request, events=(), properties=asked.properties, **kept)
+        return attrs.evolve(source, request=request)
+
+    @property
+    def applied(self) -> Sequence[Any]:
+        """Its Manifests, as in `Subject`."""
+        return self.inputs.applied if self.inputs else self.with_inputs().applied
+
+    @property
+    def objects(self) -> frozenset[str]:
+        """The names of the objects that a group may have."""
+        from clusterproof.models.kubernetes.setup.initial.groups import names_in  # loads the model
+
+        return names_in(self.applied)
+
     def with_settings(self, **settings: str) -> Source:
         """The source with other values for some settings."""
         request = attrs.evolve(self.request, settings={**self.request.settings, **settings})
@@ -314,19 +337,13 @@ def as_searched(system: System[Any], group: Sequence[str], *, sampled: bool, sim
 
 
 def as_asked(system: System[Any], asked: Request, *, is_drawn: bool) -> System[Any]:
-    """The system for the request that a trace keeps, which has the faults and commands of its events.
+    """The system for the request that a trace keeps.
 
     is_drawn: the trace begins in a random initial state, so there is no need to search for the others.
     """
     if (source := source_of(system)) is None:
         return system
-    if asked.rendered_by <= Release.V0_6:
-        source = source.guessed_as_in_0_6() or source
-    if asked.dumps_read_by < Release.V0_8 and source.reads_more_than_0_7:
-        source = source.stored_by(Release.V0_7)
-    kept = {name: getattr(asked, name) for name in ("faults", "actions", "settings", "group", "reductions")}
-    request = attrs.evolve(source.request, events=(), properties=asked.properties, **kept)
-    source = attrs.evolve(source, request=request)
+    source = source.as_asked(asked)
     preparation = attrs.evolve(source.preparation(), separate_groups=False)
     return source.subject(attrs.evolve(preparation, bounds=Bounds(states=0)) if is_drawn else preparation).system
 

@@ -50,7 +50,7 @@ def test_a_property_of_one_workload_is_proved_on_its_group(tmp_path):
 
 
 def test_the_failure_of_a_group_has_a_line_that_replays(tmp_path):
-    """The line names the group, so that it works with the system of the test."""
+    """The file in the line has the group, so that it works with the system of the test."""
     system = system_of(tmp_path, *TWO, properties=[about(f"Deployment/{n}")(one_is_ready) for n in ("db", "web")])
     with pytest.raises(PropertyFailed, match="a pod is ready") as failure:
         check(system)

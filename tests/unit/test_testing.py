@@ -61,7 +61,7 @@ def test_a_refutation_tells_its_story() -> None:
     assert "REFUTED nothing-is-lost" in text
     assert "FAULT crash()" in text
     assert "expected  no job is lost" in text
-    assert "replay(system, ['worker[j0].start()', 'machine.crash()'])" in text
+    assert "nothing-is-lost.json')" in text
     assert "done-is-done" not in text
 
 

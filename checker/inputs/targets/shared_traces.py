@@ -10,6 +10,7 @@ from typing import Any
 
 import attrs
 
+from clusterproof.checker.inputs.targets.own_code import OWN_ACTIONS, own_actions_of
 from clusterproof.checker.inputs.targets.request import Request, paths_in, with_paths
 from clusterproof.checker.inputs.targets.resolving import with_startup
 from clusterproof.checker.inputs.targets.subject import Subject
@@ -36,7 +37,9 @@ def with_origin(result: CheckResult, request: Request, subject: Subject) -> Chec
 
 def trace_with_request(trace: Trace, request: Request, subject: Subject) -> Trace:
     """The trace with the request that builds its system again, and with the fields of the subject's manifests."""
-    fields = {"manifests": subject.recorded_fields} if subject.applied else {}
+    fields: dict[str, Any] = {"manifests": subject.recorded_fields} if subject.applied else {}
+    if own := own_actions_of(subject.system):
+        fields[OWN_ACTIONS] = own
     drawn = attrs.evolve(request, settings={**request.settings, **trace.run.get("drawn", {})})
     asked = with_relative_paths(with_startup(drawn))
     return attrs.evolve(trace, run={**trace.run, "request": asked.to_json(), **fields})

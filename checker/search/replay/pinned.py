@@ -79,13 +79,13 @@ def found_along(
         remember(whole)
     for row in whole.initial_rows():
         for taken, loop in completed(whole, row, steps, loop_from, endless=endless) if sliced else [(steps, loop_from)]:
-            found = _found(whole, instance, row, taken, says, loop)
+            found = found_from(whole, instance, row, taken, says, loop)
             if found is not None:
                 return found
     return None
 
 
-def _found(
+def found_from(
     compiled: Compiled,
     instance: PropertyInstance,
     start: str,

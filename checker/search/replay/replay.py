@@ -146,11 +146,13 @@ def _refuse_undecided_wait(compiled: Compiled, row: str, named: str) -> None:
         raise undecided.error(f"whether {named} has to wait")
 
 
-def steps_named(compiled: Compiled, names: Sequence[Sequence[str]]) -> list[StepName]:
+def steps_named(compiled: Compiled, names: Sequence[Sequence[str]], skipped: Collection[str] = ()) -> list[StepName]:
     """The steps that a trace file names, as [instance, label] each. Raises ReplayError for an unknown one."""
     known = {str(instance): instance for instance in (*compiled.instances, compiled.clock)}
     steps: list[StepName] = []
     for number, (name, label) in enumerate(names, start=1):
+        if step_text(name, label) in skipped:
+            continue
         if name not in known:
             raise ReplayError(f"step {number}, {name}, is not an action of this system with these arguments")
         steps.append((known[name], label))
@@ -162,10 +164,10 @@ def step_text(instance: Instance | str, label: str) -> str:
     return f"{instance} -> {label}" if label else str(instance)
 
 
-def steps_written(compiled: Compiled, texts: Sequence[str]) -> list[StepName]:
+def steps_written(compiled: Compiled, texts: Sequence[str], skipped: Collection[str] = ()) -> list[StepName]:
     """The steps for texts such as `scheduler.bind(web-0) -> node=n1`. Raises ReplayError for an unknown one."""
     known = {str(instance) for instance in (*compiled.instances, compiled.clock)}
-    return steps_named(compiled, [_split(text, known) for text in texts])
+    return steps_named(compiled, [_split(text, known) for text in texts], skipped)
 
 
 def _split(text: str, known: Collection[str]) -> tuple[str, str]:

@@ -1,0 +1,95 @@
+"""Looks for a pinned flaw beside its steps, which a change may make impossible without mending anything.
+
+One more label or a longer timer is enough for that, and a loop no longer closes if a counter is added to it.
+"""
+
+from __future__ import annotations
+
+import random
+import warnings
+from collections.abc import Collection, Iterator, Sequence
+
+import attrs
+
+from clusterproof.checker.check.audit import random_findings
+from clusterproof.checker.results.trace import Trace
+from clusterproof.checker.search.replay.building import build_trace
+from clusterproof.checker.search.replay.pinned import found_from, properties_named
+from clusterproof.checker.search.replay.replay import MAX_RUNS, steps_called
+from clusterproof.checker.search.shared.answers import Counterexample
+from clusterproof.checker.search.shared.breadth_first import Path, StepName
+from clusterproof.checker.search.shared.monitor import LIVENESS
+from clusterproof.checker.search.walks.context import WalkContext
+from clusterproof.checker.search.walks.fair_suffix import fair_suffix, is_pending_on, liveness_violations, may_violate
+from clusterproof.checker.search.walks.walk import Walk
+from clusterproof.checker.testing.failures import PropertyFailed, SpecWarning
+from clusterproof.claims import RESPONSES
+from clusterproof.runtime.compiled import Compiled
+from clusterproof.runtime.instances import Instance, PropertyInstance
+from clusterproof.system import Bounds
+
+MAX_STARTS = 20
+MAX_DETOURS = 20
+"""The number of states in which a step that has become impossible is tried."""
+FAIR_STEPS = 1_000
+RANDOM_STEPS = 20_000
+
+
+def broken_nearby(whole: Compiled, parts: Sequence[PropertyInstance], steps: Sequence[StepName]) -> Trace | None:
+    """A run with no other faults than these steps that breaks a property; None if a fixed number of runs do not."""
+    if found := next(_along_the_steps(WalkContext(whole, parts), steps), None):
+        return attrs.evolve(build_trace(whole, found), shortest=False)
+    taken = {instance.action for instance, _ in steps}
+    budgets = {each: 0 if each.fault and each not in taken else n for each, n in whole.system.budgets.items()}
+    calmer = Compiled(attrs.evolve(whole.system, budgets=budgets), max_runs=MAX_RUNS)
+    for result in random_findings(calmer, properties_named(calmer, *parts[0].key), Bounds(), RANDOM_STEPS):
+        if not result.traces:  # a function has raised an exception
+            raise PropertyFailed(str(result))
+        return result.traces[0]
+    return None
+
+
+def _along_the_steps(context: WalkContext, steps: Sequence[StepName]) -> Iterator[Counterexample]:
+    """The counterexamples among the runs that take as many of the steps as they can, and then go on fairly."""
+    whole, named = context.compiled, {instance for instance, _ in steps}
+    chance = random.Random(0)  # noqa: S311  (a sample, not a secret)
+    for start in context.starts[:MAX_STARTS]:
+        path = Path(steps=(), rows=(start,))
+        for step_name in steps:
+            path = _with_step(whole, path, step_name, named)
+        rest = fair_suffix(Walk(context, 0, [path.rows[-1]]), chance, FAIR_STEPS)
+        yield from liveness_violations(context, path, rest)
+        run = path.joined(rest)
+        recurs_from = len(path.steps) + rest.rows.index(rest.rows[-1])
+        for each in context.property_instances:
+            is_liveness = each.prop.kind in LIVENESS
+            # The graph of a fair suffix has only its last states, which a long loop exceeds.
+            loop_from = recurs_from if is_liveness and recurs_from < len(run.steps) else None
+            if found := found_from(whole, each, start, run.steps, each.prop.doc, loop_from):
+                yield found
+            elif is_liveness and len(rest.steps) == FAIR_STEPS and _is_open(context, each, run):
+                text = f"{each.prop.name} has no answer {FAIR_STEPS:,} steps after the pinned ones; run check, too"
+                warnings.warn(text, SpecWarning, stacklevel=7)
+
+
+def _is_open(context: WalkContext, instance: PropertyInstance, run: Path) -> bool:
+    """Whether a run that was cut breaks a liveness property if it goes on as it ended."""
+    is_owed = instance.prop.kind not in RESPONSES or is_pending_on(context, instance, run.rows)
+    return is_owed and may_violate(context, instance, run.rows[-FAIR_STEPS // 2 :])
+
+
+def _with_step(whole: Compiled, path: Path, step_name: StepName, named: Collection[Instance]) -> Path:
+    """The path with one more step, if need be with other choices, or after waits and new steps; else the same path."""
+    ways, seen = [path], {path.rows[-1]}
+    while ways:
+        way = ways.pop(0)
+        possible = steps_called(whole, way.rows[-1], step_name) or whole.steps(way.rows[-1]).steps
+        for step in possible:
+            longer = way.then((step.instance, step.label), step.row)
+            if step.instance is step_name[0]:
+                return longer
+            is_detour = step.instance is whole.clock or not (step.instance in named or step.instance.fault)
+            if is_detour and step.row not in seen and len(seen) < MAX_DETOURS:
+                seen.add(step.row)
+                ways.append(longer)
+    return path
