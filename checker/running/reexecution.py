@@ -12,6 +12,7 @@ import attrs
 from clusterproof.checker.inputs.targets.errors import UsageError
 from clusterproof.checker.inputs.targets.manifest_changes import changes_since
 from clusterproof.checker.inputs.targets.named_sources import NamedSources
+from clusterproof.checker.inputs.targets.own_code import refuse_code_of_test
 from clusterproof.checker.inputs.targets.request import Request, paths_in, with_paths
 from clusterproof.checker.inputs.targets.resolving import is_python, python_refusal, resolve, with_startup
 from clusterproof.checker.inputs.targets.shared_traces import WITHOUT_TEXTS
@@ -118,6 +119,7 @@ def execute_again(recorded: Trace, path: Path, consent: Consent = NO_CONSENT) ->
 def request_of(recorded: Trace, path: Path, consent: Consent) -> Request:
     """The request of a trace, rendered from the current directory. Raises UsageError and TraceFileError."""
     run = recorded.run
+    refuse_code_of_test(run, path)
     if "request" not in run or "steps" not in run:
         raise UsageError(f"{path}: does not say what was checked; write it with clusterproof check --out DIR")
     try:
@@ -219,8 +221,8 @@ def _parts_of_property(recorded: Trace, whole: Compiled) -> list[PropertyInstanc
 
 def _in_whole_system(recorded: Trace, whole: Compiled) -> Trace:
     """A trace that an earlier release found in a slice, with the steps of all others. Raises ReplayError."""
-    steps = steps_named(whole, _step_names(recorded.run["steps"]))
-    loop_from = _loop_from(recorded, len(steps))
+    steps = steps_named(whole, step_names(recorded.run["steps"]))
+    loop_from = loop_of(recorded, len(steps))
     for about in _parts_of_property(recorded, whole):
         found = found_along(whole, about, steps, says=recorded.says, loop_from=loop_from, sliced=True)
         if found is not None:
@@ -229,7 +231,7 @@ def _in_whole_system(recorded: Trace, whole: Compiled) -> Trace:
     raise ReplayError("the steps were found in a slice, and break nothing in the whole system; run the check again")
 
 
-def _loop_from(recorded: Trace, steps: int) -> int | None:
+def loop_of(recorded: Trace, steps: int) -> int | None:
     """After how many steps the loop begins. Raises ReplayError if the trace has no such step."""
     loop_from: int | None = recorded.run.get("loop_from")
     if loop_from is not None and not (type(loop_from) is int and 0 <= loop_from < steps):
@@ -239,9 +241,9 @@ def _loop_from(recorded: Trace, steps: int) -> int | None:
 
 def _counterexample(recorded: Trace, compiled: Compiled, instance: PropertyInstance) -> Counterexample:
     run = recorded.run
-    steps = steps_named(compiled, _step_names(run["steps"]))
+    steps = steps_named(compiled, step_names(run["steps"]))
     start = start_of(compiled, run)
-    loop_from = _loop_from(recorded, len(steps))
+    loop_from = loop_of(recorded, len(steps))
     path = Execution(steps=tuple(steps), rows=tuple(replay_steps(compiled, start, steps)))
     return Counterexample(
         instance=instance,
@@ -262,7 +264,7 @@ def _claim_today(compiled: Compiled, instance: PropertyInstance, path: Execution
     return says if says in (*broken, *kept) or not broken or instance.prop.kind == "reachable" else broken[0]
 
 
-def _step_names(data: Any) -> list[list[str]]:
+def step_names(data: Any) -> list[list[str]]:
     """The steps of a trace file, as [instance, label] each. Raises ReplayError for anything else."""
     if not isinstance(data, list) or not all(
         isinstance(step, list) and [type(part) for part in step] == [str, str] for step in data

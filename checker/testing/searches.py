@@ -59,7 +59,7 @@ def check(
         result, subject = check_source(
             source, properties, bounds, orders, engine=engine, sliced=sliced, symmetry=symmetry, reductions=reductions
         )
-        return passed(result, subject, out, allow_undetermined=allow_undetermined)
+        return passed(result, system, subject, out, allow_undetermined=allow_undetermined)
     result = check_system(
         system,
         properties=properties,
@@ -70,7 +70,7 @@ def check(
         orders=orders,
         reductions=reductions,
     )
-    return passed(result, None, out, allow_undetermined=allow_undetermined)
+    return passed(result, system, None, out, allow_undetermined=allow_undetermined)
 
 
 def explore(
@@ -128,12 +128,12 @@ def explore(
         is_complete = has_failed or not exploring.has_gaps(result)
         if is_complete and not has_failed and (untested := in_tests.named_but_untested(result, subject)):
             raise PropertyFailed("\n".join([*map(str, untested), *notes]))
-        return passed(result, subject, out, allow_undetermined=is_complete, notes=notes)
+        return passed(result, system, subject, out, allow_undetermined=is_complete, notes=notes)
     result = explore_system(
         system, properties=properties, bounds=bounds, examples=examples, profile=profile, seed=seed, database=database
     )
     conventions.note_statistics(result)
-    return passed(result, None, out, allow_undetermined=True, notes=notes)
+    return passed(result, system, None, out, allow_undetermined=True, notes=notes)
 
 
 def explore_overlaps(
