@@ -131,7 +131,7 @@ class Loader:
         assert function is not None
 
         def offered(namespace: str) -> Mapping[str, object]:
-            return {"api": Api(server, self.runner.send, namespace or "default"), **self._replacer.stand_ins}
+            return {"api": Api(server, self.runner.send, namespace or "default"), **self._replacer.arguments()}
 
         kinds = (tuple(kind_named(server, each) for each in names) for names in (owned, watched))
         operator = self.runner.operator = ReconcileFunction(

@@ -86,6 +86,10 @@ class Replacer:
                 self.stand_ins[name] = StandIn(service, send) if service else partial(_checked_call, name, value)
         self.program.absent = AbsentModules(ANYTHING, {each for each in self._undescribed if each.isidentifier()})
 
+    def arguments(self) -> dict[str, object]:
+        """The stand-ins for parameters. One may be a client or a function, and ANYTHING serves as both."""
+        return {**self.stand_ins, **dict.fromkeys(sorted(self._undescribed), ANYTHING)}
+
     def replace_in_libraries(self) -> None:
         """Replace the functions of libraries before the import, which may call them. Only the operator gets these."""
         for name, stand_in in self.stand_ins.items():

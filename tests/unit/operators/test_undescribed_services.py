@@ -1,9 +1,10 @@
 """What a check finds out about a service that the scenario calls "anything"."""
 
+import contextlib
 import textwrap
 
 import pytest
-from support.operators.checking import answers, happened, new, visible_answers
+from support.operators.checking import answers, happened, new, system_of, visible_answers
 
 from clusterproof.checker.check import check_system
 from clusterproof.operators import delete, edit
@@ -399,3 +400,21 @@ def test_function_that_only_raises_is_not_proposed_for_replacement(kopf_system):
 
     assert "no image" in reason
     assert "validate" not in reason
+
+
+@pytest.mark.parametrize("is_method", [True, False])
+@pytest.mark.parametrize(("swallowed", "verdict"), [(TimeoutError, "REFUTED"), (KeyError, "PROVED")])
+def test_parameter_may_be_a_client_or_a_function(is_method, swallowed, verdict):
+    """The calls of a parameter work, and must arrive like those of a global variable."""
+
+    def reconcile(cloud, name):
+        with contextlib.suppress(swallowed):
+            if is_method:
+                cloud.buckets.create(name)
+            else:
+                cloud(name)
+
+    found = verdicts(system_of(reconcile, [new()], outside={"cloud": "anything"}, faults={"lose-request": 1}))
+
+    assert found.pop(ARRIVE) == verdict
+    assert "REFUTED" not in found.values()
