@@ -37,7 +37,10 @@ __all__ = [
     "explore",
     "explore_overlaps",
     "explore_system",
+    "labels_of",
+    "node_is_ready",
     "plant",
+    "pod_fits",
     "pods_of",
     "replay",
     "stop_node",
@@ -70,7 +73,16 @@ if TYPE_CHECKING:
     )
     from clusterproof.checker.testing.components import built_in, edited, plant
     from clusterproof.checker.testing.drills import Finding, drill
-    from clusterproof.models.kubernetes.components.own import create_pod, delete_pod, pods_of, stop_node, zones_of
+    from clusterproof.models.kubernetes.components.own import (
+        create_pod,
+        delete_pod,
+        labels_of,
+        node_is_ready,
+        pod_fits,
+        pods_of,
+        stop_node,
+        zones_of,
+    )
     from clusterproof.models.kubernetes.state import Cluster
     from clusterproof.models.kubernetes.state.names import NodeId, PodId, ReplicaSetId
     from clusterproof.properties.own import Container, Job, Pod, WorkloadState, about
@@ -90,7 +102,9 @@ else:
         "checker.testing": "PropertyFailed SpecWarning assert_fixed check explore explore_overlaps replay system_from",
         "checker.testing.components": "built_in edited plant",
         "checker.testing.drills": "Finding drill",
-        "models.kubernetes.components.own": "create_pod delete_pod pods_of stop_node zones_of",
+        "models.kubernetes.components.own": (
+            "create_pod delete_pod labels_of node_is_ready pod_fits pods_of stop_node zones_of"
+        ),
         "models.kubernetes.state": "Cluster",
         "models.kubernetes.state.names": "NodeId PodId ReplicaSetId",
         "properties.own": "Container Job Pod WorkloadState about",

@@ -1,4 +1,4 @@
-"""The controllers and faults that a test adds to a cluster, and the functions with which they change it.
+"""The controllers and faults that a test adds to a cluster, and the functions with which they read and change it.
 
 They see the whole cluster, and may name any node or pod. So no reduction may assume without a test that two of these
 are alike, or that two workloads are independent. Source: the project's own; see docs/python-tests.md.
@@ -6,16 +6,18 @@ are alike, or that two workloads are independent. Source: the project's own; see
 
 from __future__ import annotations
 
-from collections.abc import Callable
+from collections.abc import Callable, Mapping
 from contextlib import suppress
 from functools import wraps
+from types import MappingProxyType
 from typing import Any
 
 from clusterproof import Action, Component, SpecError, require
 from clusterproof.equal_names import helper_ignoring
 from clusterproof.groups import grouped
 from clusterproof.models.kubernetes.api.topology import ZONE
-from clusterproof.models.kubernetes.components import apiserver, container_runtime, faults
+from clusterproof.models.kubernetes.components import apiserver, container_runtime, faults, node_objects, scheduler
+from clusterproof.models.kubernetes.components.own_assignments import refuse_unsupported_values
 from clusterproof.models.kubernetes.state import Cluster, Machine
 from clusterproof.models.kubernetes.state.names import CronJobId, JobId, NodeId, PodId, ReplicaSetId, WorkloadId
 from clusterproof.models.kubernetes.state.scope import ClusterScope
@@ -40,9 +42,7 @@ def stop_node(c: Cluster, node: str, *, returns: bool = False) -> None:
         returns: whether it starts again, at any later time. By default it is lost.
     """
     _refuse_frozen(c, "stop_node")
-    n = NodeId(node)
-    if n not in c.machines:
-        raise SpecError(f"stop_node: there is no node {node!r}.\n  write one of {', '.join(c.machines)}")
+    n = _known_node(c, node, "stop_node")
     if c.machines[n].up:
         faults.lose_power(c, n)
     if not returns:
@@ -85,6 +85,37 @@ def create_pod(c: Cluster, replica_set: ReplicaSetId) -> None:
 def _refuse_frozen(c: Cluster, helper: str) -> None:
     if is_frozen(c):
         raise SpecError(f"{helper}: a state changes only in an action.\n  write after = edited(c, {helper}, ...)")
+
+
+def _known_node(c: Cluster, node: str, helper: str) -> NodeId:
+    if node not in c.machines:
+        raise SpecError(f"{helper}: there is no node {node!r}.\n  write one of {', '.join(c.machines)}")
+    return NodeId(node)
+
+
+def _refuse_missing_pod(c: Cluster, pod: PodId, helper: str) -> None:
+    if pod not in c.pods:
+        raise SpecError(f"{helper}: there is no pod {pod!r} in this state.\n  test `p in c.pods` first")
+
+
+@helper_ignoring(PodId)
+def labels_of(c: Cluster, pod: PodId) -> Mapping[str, str]:
+    """The labels of a pod's template, which has no hash. They cannot be changed. Raises SpecError."""
+    _refuse_missing_pod(c, pod, "labels_of")
+    return MappingProxyType(c.scope.template(pod, c.pods[pod].owner).labels)
+
+
+@helper_ignoring(PodId)
+def node_is_ready(c: Cluster, node: str) -> bool:
+    """Whether the API server has this node with the condition Ready, whatever its machine does. Raises SpecError."""
+    return node_objects.is_ready(c, _known_node(c, node, "node_is_ready"))
+
+
+@helper_ignoring(PodId)
+def pod_fits(c: Cluster, pod: PodId, node: str) -> bool:
+    """Whether the scheduler's filters would accept a node now, if the pod had none yet. Raises SpecError."""
+    _refuse_missing_pod(c, pod, "pod_fits")
+    return scheduler.would_fit(c, pod, _known_node(c, node, "pod_fits"))
 
 
 def zones_of(c: Cluster) -> dict[str, tuple[NodeId, ...]]:
@@ -146,6 +177,7 @@ def _guarded(action: Action[Any]) -> Callable[..., object]:
     def guarded(c: Cluster, *arguments: Any) -> object:
         before = {n: _fields(machine) for n, machine in c.machines.items()}
         result = function(c, *arguments)
+        refuse_unsupported_values(c, name)
         for n, old in before.items():
             _refuse_assignment(c, n, old, name)
         for variable in texts:

@@ -153,6 +153,13 @@ def feasible_nodes(c: Cluster, p: PodId, pod: Pod) -> Sequence[str]:
     return decisions.find_nodes_that_fit(placed(c, p, pod), snapshot(c, p))
 
 
+def would_fit(c: Cluster, p: PodId, n: NodeId) -> bool:
+    """Whether a node would pass all filters for a pod that had left its own node. Its volumes stay where they are."""
+    pod = c.pods[p]
+    unbound = from_template(c.scope, p, pod.owner, usable=volumes.usable_nodes(c, p, pod))
+    return n in decisions.find_nodes_that_fit(unbound, snapshot(c, p))
+
+
 def _chosen_node(c: Cluster, p: PodId, pod: Pod) -> NodeId:
     if c.scope.scheduler_index is not None:
         return choose(c.scope.scheduler_index.nodes_to_bind_to(p), label="node")

@@ -1,0 +1,91 @@
+"""What a test's own action may assign to the fields that the manual lists."""
+
+from __future__ import annotations
+
+from typing import Any
+
+import pytest
+from support.kubernetes.builder import bare_pod, job, workload
+
+from clusterproof import Component, SpecError, choose, evolve, require, weak
+from clusterproof.testing import Cluster, check, create_pod, edited, explore, pods_of, system_from
+
+pytestmark = pytest.mark.slow
+
+QUIET = {"crash-container": 0, "stop-control-plane": 0}
+ROLLOUT = {"faults": QUIET, "actions": [{"rollout": "Deployment/web"}]}
+EVENT = {"events": "upgrade"}
+
+
+@pytest.fixture(scope="module")
+def deployed() -> Any:
+    return system_from(manifests=[workload(), workload("db")], settings={"workers": 1}).initial_states[0]
+
+
+@pytest.mark.parametrize(
+    ("collection", "key", "name", "refused", "accepted"),
+    [
+        ("pods", "web-a", "owner", [None, "db-1", "web", 1], []),
+        ("pods", "web-a", "node", ["worker", "", 0], [None, "kind-control-plane"]),
+        ("pods", "web-a", "ready", ["False", None], [False]),
+        ("pods", "web-a", "deleting", ["now", 1], [True]),
+        ("pods", "web-a", "restarts", [-1, 0.5, "1", None], [99]),
+        ("replica_sets", "web-1", "replicas", [-1, 1.5, "2", None, True], [0, 2]),
+        ("containers", "web-a", "node", [None, "worker"], ["kind-control-plane"]),
+        ("nodes", "kind-worker", "ready", [False, True, "Unknown"], []),
+        ("nodes", "kind-worker", "unschedulable", ["false", None], [True]),
+        ("nodes", "kind-worker", "unreachable_no_execute", ["NoExecute"], [True]),
+    ],
+)
+def test_odd_values(deployed, collection, key, name, refused, accepted):
+    """A field refuses the values that the model has no meaning for, also inside a whole object."""
+
+    def assign(c: Cluster, value: object) -> None:
+        setattr(getattr(c, collection)[key], name, value)
+
+    def replace(c: Cluster, value: object) -> None:
+        getattr(c, collection)[key] = evolve(getattr(c, collection)[key], **{name: value})
+
+    for value in refused:
+        for change in (assign, replace):
+            with pytest.raises(SpecError, match=f"`{name}` of {collection}"):
+                edited(deployed, change, value)
+    for value in accepted:
+        assert getattr(getattr(edited(deployed, assign, value), collection)[key], name) == value
+
+
+def test_new_pods_get_their_owners(deployed):
+    """An action may create several pods, although it cannot assign an owner."""
+
+    def create_two(c: Any) -> None:
+        for r in c.replica_sets:
+            create_pod(c, r)
+
+    assert len(edited(deployed, create_two).pods) == 4
+
+
+def with_admin(name: str, value: object, *others: Any, **options: Any) -> Any:
+    """Return a cluster in which a controller assigns to a field of a terminating pod."""
+    admin = Component("admin", fair=weak)
+
+    @admin.action
+    def assign(c: Cluster) -> None:
+        pod = c.pods[choose(pods_of(c, "Deployment/web"))]
+        require(pod.deleting and getattr(pod, name) != value)
+        setattr(pod, name, value)
+
+    return system_from(manifests=[workload(), *others], components=[admin], **options)
+
+
+@pytest.mark.parametrize(("search", "options"), [(check, ROLLOUT), (explore, ROLLOUT), (check, EVENT)])
+def test_a_search_refuses_a_lost_owner(search, options):
+    """The error names the assignment before a built-in component fails on it."""
+    with pytest.raises(SpecError, match="`owner` of pods"):
+        search(with_admin("owner", None, **options))
+
+
+def test_other_owners_are_no_mistake():
+    """The simulator, which looks at all pods, blames only the field that is wrong."""
+    others = bare_pod("bare"), job(), workload("db", kind="StatefulSet"), workload("agent", kind="DaemonSet")
+    with pytest.raises(SpecError, match="`restarts` of pods"):
+        check(with_admin("restarts", -1, *others, events="rollout"))
