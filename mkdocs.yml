@@ -27,6 +27,7 @@ nav:
       - examples/full-pool/README.md
       - examples/drain/README.md
       - examples/hello-server/README.md
+      - examples/descheduler/README.md
       - examples/maintenance/README.md
       - examples/protocol/README.md
       - examples/operator/README.md
