@@ -57,7 +57,7 @@ def refuse_unsupported_values(c: Cluster, action: str) -> None:
             raise SpecError(f"{what}, which the model does not support.\n  {rule.advice}")
 
 
-def _written_fields(c: Cluster) -> Iterator[_Field]:
+def _written_fields(c: Any) -> Iterator[_Field]:
     """Ask the recorder, because reading all fields would make every action depend on them."""
     root = node_of(c)
     recorder = root.reader.recorder
