@@ -9,9 +9,9 @@ descheduler = Component("descheduler", fair=weak, within_seconds=60)
 
 @descheduler.action
 def remove_duplicate(c: Cluster, p: PodId) -> None:
-    """Delete a pod that shares its node with an equal one, if another worker has none."""
-    require(p in c.pods and c.pods[p].ready)
-    used = [c.pods[q].node for q in c.pods if labels_of(c, q) == labels_of(c, p) and not c.pods[q].deleting]
+    """In a calm cluster, delete a pod that shares its node with an equal one, if another worker has none."""
+    require(p in c.pods and all(each.ready and not each.deleting for each in c.pods.values()))
+    used = [c.pods[q].node for q in c.pods if labels_of(c, q) == labels_of(c, p)]
     require(used.count(c.pods[p].node) > 1)
     targets = [n for n in WORKERS if n not in used and node_is_ready(c, n)]
     require(targets)
