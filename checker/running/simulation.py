@@ -23,6 +23,7 @@ from clusterproof.checker.search.cluster_simulator.scenarios import Scenario, Sc
 from clusterproof.checker.search.replay.replay import ReplayError
 from clusterproof.checker.search.shared.answers import Counterexample, EngineAnswer
 from clusterproof.checker.search.simulator import LimitError
+from clusterproof.checker.search.simulator.records import OwnActionError
 from clusterproof.data_classes import define
 from clusterproof.excuses import Excuse
 from clusterproof.properties.needed_excuses import needed_excuses
@@ -47,6 +48,8 @@ class Simulation:
     seconds: float = field(init=False, default=0.0)
     failure: str = field(init=False, default="")
     """Why the last of the other scenarios has no answer."""
+    own_error: str = field(init=False, default="")
+    """What an action of the user has raised in a scenario."""
     needed_excuses: dict[str, Excuse] = field(init=False, factory=dict)
     """The workloads that still wait for a lost worker at the end of the last scenario. No repair brings one back."""
     _player: ScenarioPlayer | None = field(init=False, default=None)
@@ -90,6 +93,8 @@ class Simulation:
                 found = player.counterexamples(self.compiled, instances) if instances else []
         except (LimitError, ReplayError) as error:
             self.failure = f"a simulated run has no answer: {error}"
+            if isinstance(error, OwnActionError):
+                self.own_error = str(error)
         else:
             self.runs += 1
             self.needed_excuses = needed_excuses(player.state)

@@ -77,7 +77,9 @@ def with_admin(name: str, value: object, *others: Any, **options: Any) -> Any:
     return system_from(manifests=[workload(), *others], components=[admin], **options)
 
 
-@pytest.mark.parametrize(("search", "options"), [(check, ROLLOUT), (explore, ROLLOUT), (check, EVENT)])
+@pytest.mark.parametrize(
+    ("search", "options"), [(check, ROLLOUT), (explore, ROLLOUT), (check, EVENT), (explore, EVENT)]
+)
 def test_a_search_refuses_a_lost_owner(search, options):
     """The error names the assignment before a built-in component fails on it."""
     with pytest.raises(SpecError, match="`owner` of pods"):

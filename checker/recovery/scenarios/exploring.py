@@ -28,6 +28,7 @@ from clusterproof.checker.results.scenarios import PlayedScenarios, Skipped
 from clusterproof.checker.running.one_search import OneSearch
 from clusterproof.data_classes import define
 from clusterproof.deadlines import Overdue
+from clusterproof.errors import SpecError
 
 T = TypeVar("T")
 
@@ -104,6 +105,7 @@ class WrittenSearch:
                 end = now + (self._at(DRAWING_END) - now) * shares[number] / sum(shares[number:])
                 self._play_fixed(stage, (now + end) / 2)
                 self._play_mixes(stage, examples, seed, end)
+                _raise_own_error(starts)
                 self.played += stage.played
                 self._tested.update(written.group.workloads if stage.played.runs else ())
                 self.parts += (each for each in stage.waiting if each.key in self._cells)
@@ -150,6 +152,13 @@ class WrittenSearch:
         results, parts = run.refuting(lambda part: part.key in self._cells)
         self.results += results
         self.parts += parts
+
+
+def _raise_own_error(starts: Starts) -> None:
+    """No search on rows follows, which would report it. The other runs alone would let the test pass."""
+    for start in (*starts.healthy, *(each for each, _ in starts.broken)):
+        if start.simulation.own_error:
+            raise SpecError(start.simulation.own_error)
 
 
 def _is_before(moment: float) -> bool:

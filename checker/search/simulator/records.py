@@ -27,6 +27,10 @@ class OutOfIdsError(LimitError):
     """An action found no free id in a pool. The real system would go on, so the run must not count as finished."""
 
 
+class OwnActionError(LimitError):
+    """An action that a user has added to a built-in model has raised an exception."""
+
+
 def raise_from(action: Action[Any], state: object, error: Exception) -> NoReturn:
     """Raise the error of an action. One that a user has added to a built-in model only ends the run.
 
@@ -34,7 +38,7 @@ def raise_from(action: Action[Any], state: object, error: Exception) -> NoReturn
     """
     if is_built_in(action.function) or not is_built_in(state.__class__):
         raise error
-    raise LimitError(f"{action} raises {type(error).__name__}: {error}") from error
+    raise OwnActionError(f"{action} raises {type(error).__name__}: {error}") from error
 
 
 class Change(NamedTuple):
