@@ -11,6 +11,7 @@ import attrs
 from attrs import field
 
 from clusterproof.checker import work_clock
+from clusterproof.checker.check.random_runs import LENGTH, STEPS_PER_CALL, cost_of, drawn_config, endings
 from clusterproof.checker.check.selection import instances_of, out_of_scope, result_for, selected, with_traces
 from clusterproof.checker.interrupts import deferred_interrupts
 from clusterproof.checker.results.audit import Audit
@@ -21,17 +22,13 @@ from clusterproof.checker.results.verdict import Verdict
 from clusterproof.checker.search.replay.replay import START_SEED
 from clusterproof.checker.search.shared.answers import Counterexample, EngineAnswer, located
 from clusterproof.checker.search.shared.breadth_first import Path
-from clusterproof.checker.search.shared.monitor import LIVENESS
 from clusterproof.checker.search.shared.options import Options
 from clusterproof.checker.search.shared.stopping import Cut, Watchdog
 from clusterproof.checker.search.walks.context import WalkContext
-from clusterproof.checker.search.walks.fair_suffix import fair_suffix, liveness_violations
 from clusterproof.checker.search.walks.shrink import shrunk
 from clusterproof.checker.search.walks.starts import Starts
-from clusterproof.checker.search.walks.swarm import STRATEGIES, SwarmConfig
-from clusterproof.checker.search.walks.walk import Walk, Walker
+from clusterproof.checker.search.walks.walk import Walker
 from clusterproof.data_classes import define
-from clusterproof.errors import ImpureError, UserCodeError
 from clusterproof.runtime.compiled import Compiled
 from clusterproof.runtime.instances import PropertyInstance
 from clusterproof.system import Bounds, System
@@ -39,14 +36,8 @@ from clusterproof.system import Bounds, System
 MIN_STEPS = 2_000
 """The least number of steps. They take a tenth of the time that a check needs to start."""
 
-STEPS_PER_CALL = 2
-"""An uncached call of a function takes as long as this many steps."""
-
 CALLS_PER_SIMULATED_STEP = 3
 """The simulator caches nothing, and a step of it takes as long as this many calls."""
-
-MIN_LENGTH = 300
-"""A run may take this many steps, or twice the depth of the proof if that is more."""
 
 RUNS_PER_START = 2
 """Runs share an initial state, because a deployment takes as long as a run."""
@@ -69,24 +60,11 @@ def audited(result: CheckResult, system: System[Any], bounds: Bounds, parts: int
     with deferred_interrupts() as interrupted:
         watchdog = Watchdog(Options.after_check(bounds, result.seconds), interrupted)
         compiled = Compiled(system)
-        runs = _Runs(compiled, _proved(compiled, result.properties), watchdog, max(MIN_LENGTH, 2 * result.depth))
+        runs = _Runs(compiled, _proved(compiled, result.properties), watchdog, max(LENGTH, 2 * result.depth))
         found, cut = runs.take(max(steps_for(result) - MIN_STEPS + MIN_STEPS // parts, 1))
     audit = Audit(runs=runs.count, steps=runs.steps, failed=bool(found), cut=cut)
     properties = _corrected(result.properties, found) if found else result.properties
     return attrs.evolve(result, properties=properties, audit=audit, seconds=result.seconds + work_clock.now() - started)
-
-
-def random_findings(
-    compiled: Compiled, instances: Sequence[PropertyInstance], bounds: Bounds, steps: int
-) -> list[PropertyResult]:
-    """What random runs find for properties that no search has decided. bounds: only the seconds and the memory."""
-    found, left = list[PropertyResult](), [each for each in instances if each.prop.kind not in ("reachable", "promise")]
-    with deferred_interrupts() as interrupted:
-        watchdog = Watchdog(Options.after_check(bounds), interrupted)
-        while new := _Runs(compiled, left, watchdog, MIN_LENGTH, is_audit=False).take(steps)[0]:
-            found += new
-            left = [each for each in left if each.key not in {one.key for one in new}]
-    return found
 
 
 def steps_for(result: CheckResult) -> int:
@@ -130,8 +108,6 @@ class _Runs:
     watchdog: Watchdog
     length: int
     """The maximum number of steps of a run, and of its fair continuation."""
-    is_audit: bool = True
-    """Whether a finding contradicts a proof."""
     count: int = field(init=False, default=0)
     """The number of runs that have begun."""
     seeds: dict[str, int] = field(init=False, factory=dict)
@@ -153,11 +129,9 @@ class _Runs:
         return self.starts.simulated_steps + sum(each.steps for each in self._contexts)
 
     def _cost(self) -> int:
-        """The work so far, in steps. The first call of each action is free, or short audits would end after one run."""
-        calls = sum(max(each.memo.calls - len(each.instances), 0) for each in self._contexts)
-        return (
-            self.count + self.steps + STEPS_PER_CALL * (calls + CALLS_PER_SIMULATED_STEP * self.starts.simulated_steps)
-        )
+        """The work so far, in steps."""
+        simulated = self.starts.simulated_steps * (1 + STEPS_PER_CALL * CALLS_PER_SIMULATED_STEP)
+        return self.count + simulated + sum(map(cost_of, self._contexts))
 
     def take(self, steps: int) -> tuple[list[PropertyResult], str]:
         """Take runs until one breaks a property or they have cost `steps`.
@@ -185,30 +159,14 @@ class _Runs:
             return []
         self.seeds.setdefault(context.starts[0], seed - seed % RUNS_PER_START)
         chance = random.Random(seed)  # noqa: S311  (a sample, not a secret)
-        config = SwarmConfig(
-            strategy=chance.choice(STRATEGIES),
-            changes=chance.randrange(4),
-            disturbance_rate=chance.choice((0.3, 0.1, 0.02)),
-            restart_rate=0.3,
-        )
+        config = drawn_config(chance)
         context.trim_caches()
         is_brief = seed % 4 == 3  # so that some runs end before every fault has happened
         walk = self.walker.walk(config, chance, int(self.length ** chance.random()) if is_brief else self.length)
-        found = walk.found or self._endings(walk, chance)
+        found = walk.found or endings(walk, chance, self.length)
         if found:
             return [self._broken(found[0])]
         return [] if walk.error is None else [_error(each, walk.error, walk.path) for each in self.property_instances]
-
-    def _endings(self, walk: Walk, chance: random.Random) -> list[Counterexample]:
-        """The liveness properties that a run breaks if it continues fairly, without further faults."""
-        if walk.error is not None or not any(instance.prop.kind in LIVENESS for instance in self.property_instances):
-            return []
-        try:
-            way = fair_suffix(walk, chance, self.length)
-            walk.context.steps += len(way.steps)
-            return liveness_violations(walk.context, walk.path, way)
-        except (UserCodeError, ImpureError):  # a later run may meet it, and say after which steps
-            return []
 
     def _broken(self, found: Counterexample) -> PropertyResult:
         """The result for a counterexample, or for the steps after which its property raised an exception."""
@@ -221,16 +179,15 @@ class _Runs:
         found = shrunk(context, found, until, self.watchdog.interrupted, SHORTENING_STATES)
         drawn = {} if row in compiled.initial_rows() else {START_SEED: self.seeds[row]}
         compiled.starts = [row] if drawn else compiled.starts
-        shown, reason = (attrs.evolve(found, shortest=False),), found.says + f"; {REPORT_IT}" * self.is_audit
+        shown, reason = (attrs.evolve(found, shortest=False),), f"{found.says}; {REPORT_IT}"
         answer = EngineAnswer(instance=found.instance, verdict=Verdict.REFUTED, reason=reason, counterexamples=shown)
         result = with_traces(compiled, answer, len(context.visited.rows))
-        notes = (REPORT_IT,) * self.is_audit
-        return attrs.evolve(result, traces=tuple(_marked(trace, drawn, notes) for trace in result.traces))
+        return attrs.evolve(result, traces=tuple(_marked(trace, drawn) for trace in result.traces))
 
 
-def _marked(trace: Trace, start: Mapping[str, int], notes: tuple[str, ...]) -> Trace:
-    """Add notes to a trace. start: its seed, if its first state is not one of the proof."""
-    why = trace.why and attrs.evolve(trace.why, notes=(*trace.why.notes, *notes))
+def _marked(trace: Trace, start: Mapping[str, int]) -> Trace:
+    """Add the note to a trace. start: its seed, if its first state is not one of the proof."""
+    why = trace.why and attrs.evolve(trace.why, notes=(*trace.why.notes, REPORT_IT))
     return attrs.evolve(trace, why=why, run={**trace.run, **start})
 
 

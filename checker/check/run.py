@@ -12,6 +12,7 @@ import attrs
 from attrs import field
 
 from clusterproof.checker import work_clock
+from clusterproof.checker.check import early_runs
 from clusterproof.checker.check.constraint import (
     refuse_empty_constraint,
     with_leaving,
@@ -32,6 +33,7 @@ from clusterproof.checker.check.selection import (
 )
 from clusterproof.checker.check.single_faults import TIME_SHARE, Results, SingleFaults, decides, search_stepwise
 from clusterproof.checker.check.summary import explorations_of
+from clusterproof.checker.interrupts import deferred_interrupts
 from clusterproof.checker.results.audit import Ticking
 from clusterproof.checker.results.reasons import Hint, joined_reasons
 from clusterproof.checker.results.result import Exploration, PropertyResult
@@ -49,6 +51,7 @@ from clusterproof.checker.search.engines.verification import Verification, verif
 from clusterproof.checker.search.shared.answers import EngineAnswer, EngineRun
 from clusterproof.checker.search.shared.checkpoints import CheckpointDirectory, Checkpoints
 from clusterproof.checker.search.shared.options import Engine, Options
+from clusterproof.checker.search.shared.stopping import Watchdog
 from clusterproof.checker.search.shared.time_left import TimeLeft
 from clusterproof.checker.search.symmetry.declared import check_symmetry
 from clusterproof.checker.search.symmetry.exchanged import with_exchanged_states
@@ -98,6 +101,7 @@ class Run:
     """The result for each obligation, once the check has ended."""
     time: TimeLeft = field(init=False)
     single_faults: SingleFaults = field(init=False)
+    _early_runs: early_runs.EarlyRuns = field(init=False)
     _engine: Engine = field(init=False)
 
     def __attrs_post_init__(self) -> None:
@@ -113,6 +117,7 @@ class Run:
         self.whole = Compiled(self.system, ticks_at_first=ticks)
         self.whole.schema.restarts = True
         self.single_faults, self.last, self.explorations, self.unmerged = SingleFaults(self.whole), None, [], []
+        self._early_runs = early_runs.EarlyRuns(self.whole, self.time, self.on_refuted)
         self.repeated = []
         self.ticking = None
         self.time.share, self.time.refuted_at = 1.0, None
@@ -167,15 +172,24 @@ class Run:
             and self.single_faults.have_budgets
         )
 
+    @property
+    def _may_pause(self) -> bool:
+        """Whether a large search gets random runs. They obey no bound on the depth, and no checkpoint holds them."""
+        return self.engine == AUTO and self.options.bounds.depth is None and self.options.checkpoints is None
+
     def _answer(self, property_instances: Sequence[PropertyInstance]) -> Results:
         if self.system.obstacle:
             return self._look_briefly(property_instances)
         if self._is_stepwise and property_instances:
             results = self._search_stepwise(property_instances)
         else:
-            results = self._search(property_instances)[1]
+            run, results = self._search(property_instances)
+            results = self._early_runs.added_to(results)
             if self.time.share < 1:
                 self._try_single_faults(results)
+            is_cut_short = stopped_by(run.cut) in LIMITS and run.states >= early_runs.LARGE_SLOW_STATES
+            if is_cut_short and self._may_pause and not self._early_runs.are_taken:
+                self._try_random_runs(results, early_runs.STEPS)
         return {instance: _unless_hindered(instance, result) for instance, result in results.items()}
 
     def _look_briefly(self, property_instances: Sequence[PropertyInstance]) -> Results:
@@ -204,26 +218,34 @@ class Run:
             self._search_calmly,
             stop_at_first=self.options.stop_at_first,
         )
+        results = self._early_runs.added_to(results)
         cut, self.time.share = self.explorations[-1].cut, 1.0
         if not is_whole:
             is_refuted = any(result.verdict is Verdict.REFUTED for result in results.values())
             self._call_unfinished(
                 cut or (FIRST_REFUTATION if self.options.stop_at_first and is_refuted else ALL_DECIDED)
             )
-        unknown = [instance for instance, result in results.items() if result.verdict is Verdict.UNDETERMINED]
-        if unknown and stopped_by(cut) in LIMITS and not self._stop_reason():
-            from clusterproof.checker.check.audit import random_findings  # noqa: PLC0415  (most checks end in time)
-
+        if stopped_by(cut) in LIMITS:
             steps = self.options.bounds.states if stopped_by(cut) is StoppedBy.STATES else None
-            bounds = attrs.evolve(self.options.bounds, seconds=self.time.left())
-            for found in random_findings(self.whole, unknown, bounds, steps or MAX_RANDOM_STEPS):
-                results[next(each for each in unknown if each.key == found.key)] = found
-                report_refuted([found], self.on_refuted)
+            self._try_random_runs(results, steps or MAX_RANDOM_STEPS)
         if stopped_by(cut) in LIMITS and self.system.to_shrink and not self.explorations[-1].exhausted:
-            for instance in (each for each in unknown if results[each].verdict is Verdict.UNDETERMINED):
+            for instance in _undetermined(results):
                 reason = joined_reasons([results[instance].reason, Hint(f"for fewer states, {self.system.to_shrink}")])
                 results[instance] = attrs.evolve(results[instance], reason=reason)
         return results
+
+    def _try_random_runs(self, results: Results, steps: int) -> None:
+        """Take random runs for the properties that a bound has left undetermined."""
+        unknown = _undetermined(results)
+        if not unknown or self._stop_reason():
+            return
+        from clusterproof.checker.check.random_runs import random_findings  # noqa: PLC0415  (most checks end in time)
+
+        options = Options.after_check(attrs.evolve(self.options.bounds, seconds=self.time.left()))
+        with deferred_interrupts() as interrupted:
+            for answer in random_findings(self.whole, unknown, Watchdog(options, interrupted), steps):
+                results[answer.instance] = self._with_traces(answer, self.explorations[-1].states)
+                report_refuted([results[answer.instance]], self.on_refuted)
 
     def _search_calmly(
         self, property_instances: Sequence[PropertyInstance], fault: str, *, may_reduce: bool = True
@@ -261,6 +283,8 @@ class Run:
             seconds /= 2  # if it needs more, no larger search can finish, and random runs use the time better
         options, only = self.options.bounded(seconds=seconds), None
         is_reduced = may_reduce and faults is not None and options.reductions and self.system.reduction_switch
+        if self._may_pause:
+            options = attrs.evolve(options, between_levels=partial(self._early_runs.between_levels, property_instances))
         if faults is None:
             options = attrs.evolve(options, on_refuted=partial(self._report_early, property_instances))
         else:
@@ -346,7 +370,7 @@ class Run:
     def _try_single_faults(self, results: Results) -> None:
         """Use the remaining time to check the undetermined properties with one kind of fault at a time."""
         self.time.share = 1.0
-        unknown = [instance for instance, result in results.items() if result.verdict is Verdict.UNDETERMINED]
+        unknown = _undetermined(results)
         if not unknown or self._stop_reason() or not any(stopped_by(one.cut) in LIMITS for one in self.explorations):
             return
 
@@ -406,6 +430,10 @@ class Run:
                 names |= {str(action): None} if empty or self.system.narration.changes else {}
         fired = self.fired
         return tuple(name for name in names if name not in fired) if self.last else ()
+
+
+def _undetermined(results: Results) -> list[PropertyInstance]:
+    return [instance for instance, result in results.items() if result.verdict is Verdict.UNDETERMINED]
 
 
 def _unless_hindered(instance: PropertyInstance, result: PropertyResult) -> PropertyResult:

@@ -79,11 +79,11 @@ def _queued(instance: Instance) -> Instance:
 
 
 def replayed_refutation(
-    found: Sequence[Counterexample], whole: Compiled, until: float = math.inf
+    found: Sequence[Counterexample], whole: Compiled, until: float = math.inf, interrupted: Sequence[bool] = ()
 ) -> EngineAnswer | None:
     """Replay counterexamples in the whole system, and shorten them. Return None if they violate nothing there.
 
-    found: counterexamples to one property in a system with fewer orders of steps.
+    found: counterexamples to one property from a random run, or from a system with fewer orders of steps.
     until: the end of the time limit.
     """
     from clusterproof.checker.search.walks.candidates import stem_of, try_steps  # noqa: PLC0415  (few checks need it)
@@ -98,7 +98,7 @@ def replayed_refutation(
         with suppress(UserCodeError, ImpureError):  # the search in all orders reports it with a trace
             if (real := try_steps(context, example, stem_of(example))) is not None:
                 end = min(work_clock.now() + SHORTENING_SECONDS, until)
-                short = shrunk(context, real, end, max_states=SHORTENING_STATES)
+                short = shrunk(context, real, end, interrupted, max_states=SHORTENING_STATES)
                 shown.append(attrs.evolve(short, shortest=False))
     if not shown:
         return None

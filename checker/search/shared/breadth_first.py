@@ -8,6 +8,7 @@ from __future__ import annotations
 
 from array import array
 from bisect import bisect_right
+from collections.abc import Callable
 from typing import Protocol
 
 from attrs import Factory, field
@@ -145,6 +146,8 @@ class Search(SearchState):
     """A breadth-first search that stores whole states."""
 
     observer: Observer
+    between_levels: Callable[[Search], object] = lambda _: None
+    """A callback before each level is expanded. It may raise Cut."""
     rows: list[str] = Factory(list)
     faults: list[int] = Factory(list)
     """The number of faults on the path to each state."""
@@ -179,6 +182,7 @@ class Search(SearchState):
                     self.level_counts.append(LevelCounts(self.states, self.transitions, self.stuttering))
                     observed = level.stop
                     self.observer.on_states(self, level)
+                    self.between_levels(self)
                     self._expand_level(level)
             except Cut as cut:
                 self.cut = cut.why

@@ -25,7 +25,7 @@ class Options(SearchOptions):
     on_refuted: Callable[[Sequence[EngineAnswer], int], object] = _ignore
     """A callback that gets the refutations of a search and its number of states, before the engine has finished."""
     between_levels: Callable[[SearchState, Sequence[Finding]], object] = _ignore
-    """A callback that the learned engine calls before it expands a level. It may raise Cut."""
+    """A callback that a breadth-first search calls before it expands a level. It may raise Cut."""
     memo: bool = True
     """Whether to memoize evaluations, which gives the same answers faster."""
     verify: bool = False

@@ -10,7 +10,7 @@ import attrs
 from attrs import field
 
 from clusterproof.checker.results.reductions import Reduction
-from clusterproof.checker.results.stop_reason import INTERRUPTED
+from clusterproof.checker.results.stop_reason import ALL_DECIDED, INTERRUPTED
 from clusterproof.checker.search.engines.learned.explored_graph import ExploredGraph
 from clusterproof.checker.search.engines.learned.family_findings import FamilyResults, share_findings
 from clusterproof.checker.search.engines.learned.full_states import TooManyStatesError
@@ -80,6 +80,7 @@ def explore(
             finding.instance in family_results.never_violated
             or finding.instance in family_results.unknown
             or _is_futile(search)
+            or search.cut is ALL_DECIDED  # random runs have found the loop
         ):
             return None
         try:

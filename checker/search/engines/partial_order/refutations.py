@@ -54,6 +54,7 @@ class Refutations:
         for finding in findings:
             if finding.locations and finding.kind in SAFETY and finding.instance not in self._suspected:
                 self._suspected[finding.instance] = counterexamples_of(search, finding)
+        searches.options.between_levels(search, findings)
         if not self._is_large and not _seems_large(search):
             return
         self.refute_now()

@@ -43,7 +43,7 @@ def run(compiled: Compiled, properties: Sequence[PropertyInstance], options: Opt
         compiled.enabled_with = memo.enabled
     try:
         monitor = Monitor(findings, judge, always_graph=has_clock(compiled), remember=memo is not None)
-        search = Search(compiled, options, monitor)
+        search = Search(compiled, options, monitor, lambda paused: options.between_levels(paused, findings))
         search.run()
         if memo is not None:
             memo.max_calls = None  # it bounds only the search

@@ -1,0 +1,80 @@
+"""Pauses a search that grows large for a few random runs, so that a flaw which most runs show is found at once."""
+
+from __future__ import annotations
+
+from collections.abc import Sequence
+
+import attrs
+from attrs import field
+
+from clusterproof.checker.check.selection import OnRefuted, report_refuted, with_traces
+from clusterproof.checker.check.single_faults import Results
+from clusterproof.checker.results.stop_reason import ALL_DECIDED, FIRST_REFUTATION
+from clusterproof.checker.results.verdict import Verdict
+from clusterproof.checker.search.engines.searches import CONTRADICTION
+from clusterproof.checker.search.shared.breadth_first import Search, SearchState
+from clusterproof.checker.search.shared.monitor import Finding
+from clusterproof.checker.search.shared.stopping import Cut, Watchdog
+from clusterproof.checker.search.shared.time_left import TimeLeft
+from clusterproof.data_classes import define
+from clusterproof.runtime.compiled import Compiled
+from clusterproof.runtime.instances import PropertyInstance
+
+LARGE_STATES, LARGE_SLOW_STATES = 100_000, 10_000
+"""The states after which the learned engine and the reference engine pause. Each needs a few seconds for them."""
+
+STEPS = 1_000
+"""The work of the runs, which is a few percent of that of the search before them."""
+
+
+@define(eq=False)
+class EarlyRuns:
+    """The runs of one check, which has them at most once."""
+
+    whole: Compiled
+    time: TimeLeft
+    on_refuted: OnRefuted | None
+    are_taken: bool = field(init=False, default=False)
+    _refuted: Results = field(init=False, factory=dict)
+
+    def between_levels(
+        self, instances: Sequence[PropertyInstance], search: SearchState, findings: Sequence[Finding]
+    ) -> None:
+        """Take the runs if a search for some of these properties is large. Raises Cut if it need not continue."""
+        if not self.are_taken and search.states >= (LARGE_SLOW_STATES if isinstance(search, Search) else LARGE_STATES):
+            known = {each.instance for each in findings if each.locations or each.error}
+            quiet = attrs.evolve(search.options, progress=None)
+            watchdog = Watchdog(quiet, search.watchdog.interrupted, search.watchdog.started)
+            self._take([each for each in instances if each not in known], watchdog, search.states)
+        if not self._refuted:
+            return
+        unsettled = {each.instance for each in findings if not each.settled}.intersection(instances)
+        if unsettled and unsettled <= self._refuted.keys():
+            raise Cut(ALL_DECIDED)
+        if search.options.stop_at_first:
+            raise Cut(FIRST_REFUTATION)
+        search.watchdog.refuted_at = search.watchdog.refuted_at or self.time.refuted_at
+
+    def _take(self, instances: Sequence[PropertyInstance], watchdog: Watchdog, states: int) -> None:
+        from clusterproof.checker.check.random_runs import random_findings  # noqa: PLC0415  (most searches are small)
+
+        self.are_taken = True
+        # The paused search depends on the values that its compiled system has met.
+        apart = Compiled(self.whole.system, ticks_at_first=self.whole.ticks)
+        apart.schema.restarts = True
+        for answer in random_findings(apart, instances, watchdog, STEPS):
+            result = with_traces(apart, answer, states)
+            if result.verdict is Verdict.REFUTED:  # the search reports an error, after the fewest steps
+                self._refuted[answer.instance] = result
+                self.time.note(refuted=True, resumed=False)
+                report_refuted([result], self.on_refuted)
+
+    def added_to(self, results: Results) -> Results:
+        """The results of a search, with the refutations that only the runs have found."""
+        joined = dict(results)
+        for instance, found in self._refuted.items():
+            if results[instance].verdict is Verdict.UNDETERMINED:
+                joined[instance] = found
+            elif results[instance].verdict in (Verdict.PROVED, None):
+                joined[instance] = attrs.evolve(found, verdict=Verdict.ERROR, reason=CONTRADICTION)
+        return joined
