@@ -13,8 +13,10 @@ from clusterproof.checker.overlaps.run import Effort, OverlapPlan
 from clusterproof.checker.reports.conclusion.expected import ExpectedFindings
 from clusterproof.checker.reports.files.evidence_files import Evidence
 from clusterproof.checker.reports.report_files import Report
+from clusterproof.checker.search.shared.memory import rare_collections
 
 
+@rare_collections()
 def report_for_tests(plan: OverlapPlan, directory: Path | None, seconds: float | None = None, seed: int = 0) -> Report:
     """Search, and write traces and pictures into a folder. Ctrl-C ends the tests, and not only the search."""
     seconds = seconds or plan.facts.request.bounds.get("seconds", Profile().seconds) or float("inf")

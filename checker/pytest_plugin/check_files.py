@@ -50,6 +50,7 @@ from clusterproof.checker.results.verdict import FailOn, Verdict, combined
 from clusterproof.checker.running.errors import message_and_code
 from clusterproof.checker.running.one_check import OneCheck
 from clusterproof.checker.search.processes.tasks import cores
+from clusterproof.checker.search.shared.memory import rare_collections
 from clusterproof.checker.testing.failures import (
     WIDTH,
     PropertyFailed,
@@ -94,7 +95,8 @@ class CheckFile(pytest.File):
     @cached_property
     def subject(self) -> Subject:
         """The system. Raises the errors in the file."""
-        return prepare_subject(Request(target=from_here(self.path)), self.request, ProgressLine())
+        with rare_collections():
+            return prepare_subject(Request(target=from_here(self.path)), self.request, ProgressLine())
 
     def collect(self) -> Iterator[pytest.Item]:
         """An item for each property and object, in their declared order, and one for each answer of a drill.
@@ -177,7 +179,8 @@ class CheckFile(pytest.File):
             subject = with_only_properties(self.subject, {name for name, _ in wanted})
         workers = 1 if hasattr(self.config, "workerinput") else cores()  # pytest-xdist uses the other cores itself
         check = OneCheck(workers=workers, expects_findings=bool(self.accepted))
-        return check_subject(subject, ProgressLine(), check)[0]
+        with rare_collections():
+            return check_subject(subject, ProgressLine(), check)[0]
 
     @cached_property
     def outcome(self) -> ReportData:

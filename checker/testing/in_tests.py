@@ -21,11 +21,13 @@ from clusterproof.checker.reports.terminal.progress import ProgressLine
 from clusterproof.checker.results.result import CheckResult, PropertyResult
 from clusterproof.checker.running.one_check import OneCheck, play_first, with_time_left
 from clusterproof.checker.running.one_search import OneSearch
+from clusterproof.checker.search.shared.memory import rare_collections
 from clusterproof.checker.testing.building import Source
 from clusterproof.system import Bounds
 from clusterproof.wording import dashed
 
 
+@rare_collections()
 def check_source(
     source: Source, properties: Iterable[str] | None, bounds: Bounds | None, orders: str, **options: Any
 ) -> tuple[CheckResult, Subject]:
@@ -40,6 +42,7 @@ def check_source(
     return check_subject(subject, ProgressLine(io.StringIO()), check)
 
 
+@rare_collections()
 def explore_source(source: Source, properties: Iterable[str] | None, search: OneSearch) -> tuple[CheckResult, Subject]:
     """The result of a random search, and its subject."""
     progress = ProgressLine(io.StringIO())

@@ -12,6 +12,7 @@ from clusterproof.checker.check.complete import AUTO_ORDERS, check_system
 from clusterproof.checker.inputs.targets.argument_types import FilePath
 from clusterproof.checker.inputs.targets.errors import UsageError
 from clusterproof.checker.results.result import CheckResult
+from clusterproof.checker.search.shared.memory import rare_collections
 from clusterproof.checker.testing.building import source_of
 from clusterproof.checker.testing.current_test import current_test
 from clusterproof.checker.testing.failures import PropertyFailed, folder_of_test, passed, row
@@ -60,16 +61,17 @@ def check(
             source, properties, bounds, orders, engine=engine, sliced=sliced, symmetry=symmetry, reductions=reductions
         )
         return passed(result, system, subject, out, allow_undetermined=allow_undetermined)
-    result = check_system(
-        system,
-        properties=properties,
-        bounds=bounds,
-        engine=engine,
-        sliced=sliced,
-        symmetry=symmetry,
-        orders=orders,
-        reductions=reductions,
-    )
+    with rare_collections():
+        result = check_system(
+            system,
+            properties=properties,
+            bounds=bounds,
+            engine=engine,
+            sliced=sliced,
+            symmetry=symmetry,
+            orders=orders,
+            reductions=reductions,
+        )
     return passed(result, system, None, out, allow_undetermined=allow_undetermined)
 
 
@@ -129,9 +131,16 @@ def explore(
         if is_complete and not has_failed and (untested := in_tests.named_but_untested(result, subject)):
             raise PropertyFailed("\n".join([*map(str, untested), *notes]))
         return passed(result, system, subject, out, allow_undetermined=is_complete, notes=notes)
-    result = explore_system(
-        system, properties=properties, bounds=bounds, examples=examples, profile=profile, seed=seed, database=database
-    )
+    with rare_collections():
+        result = explore_system(
+            system,
+            properties=properties,
+            bounds=bounds,
+            examples=examples,
+            profile=profile,
+            seed=seed,
+            database=database,
+        )
     conventions.note_statistics(result)
     return passed(result, system, None, out, allow_undetermined=True, notes=notes)
 

@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import gc
 import multiprocessing
 import os
 import signal
@@ -106,6 +107,7 @@ def _initialize(work: Callable[[Any], Any], clock: object) -> None:
     """Set up a child process, so that it ends with its parent."""
     global _work  # noqa: PLW0603  (the pool has no other place for it)
     _work = work
+    gc.set_threshold(1_000_000)  # as in every command; a spawned process does not inherit it
     work_clock.follow(clock)
     ignore_ctrl_c()
     signal.signal(signal.SIGINT, Interrupts())  # if the parent passes it on between two tasks, it ends the next one
