@@ -18,7 +18,7 @@ from clusterproof.checker.explore.focus import Focus
 from clusterproof.checker.explore.profiles import Profile, profile_named
 from clusterproof.checker.explore.scopes import ScopeChoice
 from clusterproof.checker.explore.shrinking import shrink_findings
-from clusterproof.checker.explore.stop import StopConditions, StopExploration
+from clusterproof.checker.explore.stop import MORE_SECONDS, StopConditions, StopExploration
 from clusterproof.checker.interrupts import deferred_interrupts
 from clusterproof.checker.results.result import CheckResult
 from clusterproof.checker.results.stop_reason import INTERRUPTED
@@ -57,6 +57,7 @@ def explore_scopes(
     database: ExampleDatabase | None = None,
     stop_at_first: bool = False,
     stops_after_finding: bool = True,
+    more_seconds: float = MORE_SECONDS,
     show: int = 0,
     workers: int = 1,
     progress: Callable[[Progress], None] | None = None,
@@ -70,6 +71,7 @@ def explore_scopes(
     examples, steps, seed, profile: see Profile.
     database: the store for counterexamples; by default there is none.
     stops_after_finding: False uses all the time, for a caller that may accept the first counterexample.
+    more_seconds: how long to go on after the first counterexample otherwise.
     show: the number of passing walks to show.
     workers: the number of cores to use. A seed gives the same findings with any number.
     focus: search by events, and count the time to compile the system.
@@ -84,6 +86,7 @@ def explore_scopes(
         bounds=given_bounds,
         stop_at_first=stop_at_first,
         stops_after_finding=stops_after_finding,
+        more_seconds=more_seconds,
         scopes=len(scopes),
         until=focus.until if focus else math.inf,
     )

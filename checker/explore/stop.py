@@ -50,7 +50,8 @@ class StopConditions:
     """Those on states and memory count here, for all processes together."""
     stop_at_first: bool
     stops_after_finding: bool = True
-    """Whether a counterexample ends the search early, at once or after `MORE_SECONDS`."""
+    """Whether a counterexample ends the search early, at once or after `more_seconds`."""
+    more_seconds: float = MORE_SECONDS
     scopes: int
     """The number of scopes."""
     until: float = math.inf
@@ -106,8 +107,8 @@ class StopConditions:
         if self._found_at is not None and self.stops_after_finding:
             if self.stop_at_first:
                 return FIRST_REFUTATION
-            if now > self._found_at + min(MORE_SECONDS, seconds) and not self._lacks_events:
-                return more_seconds_over(MORE_SECONDS)
+            if now > self._found_at + min(self.more_seconds, seconds) and not self._lacks_events:
+                return more_seconds_over(self.more_seconds)
         share = 1.0 - SHARE_OF_SHRINKING if self._found_at is not None or self.expects_finding else 1.0
         if now > self.until or (self._has_walked and now > self.started + seconds * share):
             return seconds_bound(seconds)

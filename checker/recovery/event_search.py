@@ -183,7 +183,7 @@ class EventSearch:
         if self.limit_if_large is LimitKind.LARGE_SEARCH and not is_exempt:
             system = with_allowed_work(self.plan.request, system)
         subject = attrs.evolve(subject, system=with_delays(system, delays))
-        check = attrs.evolve(check, audit=False)
+        check = attrs.evolve(check.tentative(), audit=False)
         if self.group.judged_elsewhere:  # their refutations are dropped, so they must not end the search
             check = attrs.evolve(check, stop_at_first=False)
         if subject.groups:  # they share the resources of nodes

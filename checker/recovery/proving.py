@@ -73,7 +73,7 @@ def check_events(
         return with_untraced_shortages(plan, _unplanned_result(subject, plan.unplanned))
     if not plan.groups:
         return CheckResult(engine=subject.request.engine, timing=subject.system.timing)
-    limit = TimeLeft(bounds.seconds)
+    limit = TimeLeft(bounds.seconds, check.seconds_after_failure)
     scheduler = Scheduler(check=check, bounds=bounds, limit=limit, progress=progress.search, machines=machines)
     runs = RunsBesideProofs(WrittenCluster(subject), limit, partial(progress.tasks, "scenarios"))
     with deferred_interrupts() as interrupted:
@@ -271,6 +271,7 @@ class _Simulations:
     def _note(self, one: PropertyResult) -> None:
         """Show a finding at once."""
         self._has_refuted = True
+        self.scheduler.limit.note(refuted=True, resumed=False)
         report_refuted([one], self.progress.on_refuted or self.progress.note_refuted)
 
 

@@ -12,6 +12,7 @@ from clusterproof.checker import work_clock
 from clusterproof.checker.explore import ScopeChoice, explore_scopes
 from clusterproof.checker.explore.focus import Focus
 from clusterproof.checker.explore.profiles import profile_named
+from clusterproof.checker.explore.stop import MORE_SECONDS
 from clusterproof.checker.inputs.targets.request import Request
 from clusterproof.checker.inputs.targets.shared_traces import with_origin
 from clusterproof.checker.inputs.targets.subject import SHARE_OF_SECONDS, Preparation, Subject
@@ -38,6 +39,7 @@ class OneSearch:
     database: ExampleDatabase | None = None
     stop_at_first: bool = False
     stops_after_finding: bool = True
+    more_seconds: float = MORE_SECONDS
     show: int = 0
     workers: int = 1
     progress: Callable[[Progress], None] | None = None

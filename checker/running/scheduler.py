@@ -77,7 +77,7 @@ class Scheduler:
 
     def quiet(self) -> Self:
         """The scheduler for searches whose counterexamples are no findings, and so end nothing."""
-        check = attrs.evolve(self.check, checkpoints=None, stop_at_first=False, expects_findings=True)
+        check = attrs.evolve(self.check.tentative(), checkpoints=None, stop_at_first=False, expects_findings=True)
         return attrs.evolve(self, check=check)
 
     def _needs_more_time(self, found: GroupResult) -> bool:
@@ -93,6 +93,11 @@ class Scheduler:
         on_found: Callable[[int, Result], object],
     ) -> ParallelSearches[Result]:
         numbers = [*needed]
+
+        def note(place: int, found: Result) -> None:
+            self.limit.note(refuted=found.refuted and not self.check.expects_findings, resumed=False)
+            on_found(numbers[place], found)
+
         parallel = ParallelSearches[Result](
             search=partial(_run, searches, numbers, self.check),
             groups=[groups[number] for number in numbers],
@@ -103,7 +108,7 @@ class Scheduler:
             workers=self.check.workers,
             apart=self.check.checkpoints is None,
             progress=self.progress,
-            on_found=lambda place, found: on_found(numbers[place], found),
+            on_found=note,
         )
         if self.machines is not None:
             parallel.run_on(self.machines, partial(_run, [each.portable() for each in searches], numbers, self.check))

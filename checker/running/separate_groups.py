@@ -58,9 +58,10 @@ def check_groups(
     """
     check = attrs.evolve(check, audit=bool(subject.elsewhere))
     bounds = subject.system.bounds
-    limit = TimeLeft(bounds.seconds)  # a group is one search, which itself ends soon after a refutation
+    of_groups = check.tentative() if subject.is_crowded else check
+    limit = TimeLeft(bounds.seconds, of_groups.seconds_after_failure)
     on_refuted = None if subject.is_crowded else progress.on_refuted  # it may not be confirmed
-    scheduler = Scheduler(check=check, bounds=bounds, limit=limit, progress=progress.search, machines=machines)
+    scheduler = Scheduler(check=of_groups, bounds=bounds, limit=limit, progress=progress.search, machines=machines)
     searches = [*map(GroupSearch, subject.groups)]
     results = scheduler.run(searches, lambda _, found: report_refuted(found.result.properties, on_refuted))
     result, subject = joined_groups(results, subject)

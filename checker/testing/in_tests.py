@@ -22,6 +22,7 @@ from clusterproof.checker.results.result import CheckResult, PropertyResult
 from clusterproof.checker.running.one_check import OneCheck, play_first, with_time_left
 from clusterproof.checker.running.one_search import OneSearch
 from clusterproof.checker.search.shared.memory import rare_collections
+from clusterproof.checker.search.shared.time_left import SECONDS_AFTER_FAILURE
 from clusterproof.checker.testing.building import Source
 from clusterproof.system import Bounds
 from clusterproof.wording import dashed
@@ -39,6 +40,8 @@ def check_source(
     preparation.started = work_clock.now()  # the initial states have a time limit of their own
     subject = with_time_left(subject, bounds or Bounds(), preparation)
     check = OneCheck(orders=orders, expects_findings=bool(accepted_of(subject, drill_names)))
+    if not check.expects_findings:
+        check = attrs.evolve(check, seconds_after_failure=SECONDS_AFTER_FAILURE)
     return check_subject(subject, ProgressLine(io.StringIO()), check)
 
 
@@ -51,6 +54,8 @@ def explore_source(source: Source, properties: Iterable[str] | None, search: One
     subject = _subject(source, preparation, properties)
     expected = ExpectedFindings(accepted=accepted_of(subject, drill_names), earlier={})
     search = attrs.evolve(search, stops_after_finding=not expected.accepted)
+    if not subject.groups:  # the whole cluster may not confirm the finding of a group
+        search = attrs.evolve(search, more_seconds=SECONDS_AFTER_FAILURE)
     return explore_subject(subject, search, progress, expected), subject
 
 

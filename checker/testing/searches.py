@@ -13,6 +13,7 @@ from clusterproof.checker.inputs.targets.argument_types import FilePath
 from clusterproof.checker.inputs.targets.errors import UsageError
 from clusterproof.checker.results.result import CheckResult
 from clusterproof.checker.search.shared.memory import rare_collections
+from clusterproof.checker.search.shared.time_left import SECONDS_AFTER_FAILURE
 from clusterproof.checker.testing.building import source_of
 from clusterproof.checker.testing.current_test import current_test
 from clusterproof.checker.testing.failures import PropertyFailed, folder_of_test, passed, row
@@ -71,6 +72,7 @@ def check(
             symmetry=symmetry,
             orders=orders,
             reductions=reductions,
+            more_seconds=SECONDS_AFTER_FAILURE,
         )
     return passed(result, system, None, out, allow_undetermined=allow_undetermined)
 
@@ -140,6 +142,7 @@ def explore(
             profile=profile,
             seed=seed,
             database=database,
+            more_seconds=SECONDS_AFTER_FAILURE,
         )
     conventions.note_statistics(result)
     return passed(result, system, None, out, allow_undetermined=True, notes=notes)

@@ -12,6 +12,9 @@ from clusterproof.checker import work_clock
 from clusterproof.checker.results.stop_reason import StoppedBy, StopReason, more_seconds_over, seconds_bound, share_of
 from clusterproof.data_classes import define
 
+SECONDS_AFTER_FAILURE = 3.0
+"""How long a test that has failed for certain looks for further findings."""
+
 
 @define(eq=False)
 class TimeLeft:
@@ -53,8 +56,10 @@ class TimeLeft:
 
     def over(self) -> StopReason:
         """The reason if no time is left: the limit, or the end of the time after the first counterexample."""
-        if self.refuted_at is None or (
-            self.seconds is not None and self.started + self.seconds < self.refuted_at + self.more_seconds
+        if (
+            self.refuted_at is None
+            or self.more_seconds == math.inf
+            or (self.seconds is not None and self.started + self.seconds < self.refuted_at + self.more_seconds)
         ):
             return seconds_bound(self.seconds or 0.0)
         return more_seconds_over(self.more_seconds)
