@@ -84,7 +84,7 @@ def endings(walk: Walk, chance: random.Random, length: int) -> list[Counterexamp
     """The liveness properties that a run breaks if it continues fairly, without further faults."""
     if walk.error is None and walk.context.monitor.open_endings():
         with suppress(UserCodeError, ImpureError):  # a later run may meet it, and say after which steps
-            way = fair_suffix(walk, chance, length)
+            way = fair_suffix(walk.context, walk.rows[-1], chance, length)
             walk.context.steps += len(way.steps)
             return liveness_violations(walk.context, walk.path, way)
     return []

@@ -164,6 +164,10 @@ class Rounds:
             yield from (report._replace(is_partial=True) for report in reports) if is_partial else reports
 
 
+def _cut_warning(name: str) -> str:
+    return f"{name} was still unmet when a long run had to be cut, so that run says nothing about it; try `check`"
+
+
 def _undecided_warning(line: str) -> str:
     return (
         f"{line}: no tried number of this wide range gave a step, but another might, so deadlocks, loops and waits in "
@@ -237,7 +241,11 @@ class _Reports:
                 refutes=any(one.says and one.instance.prop.kind != "reachable" for one in walk.found),
                 passing=PortablePath.of(context, walk.path(), SHOWN_STEPS) if is_shown else None,
                 exhausted=tuple(context.exhausted),
-                warnings=[*context.compiled.schema.types.warnings, *map(_undecided_warning, context.undecided)],
+                warnings=[
+                    *context.compiled.schema.types.warnings,
+                    *map(_undecided_warning, context.undecided),
+                    *map(_cut_warning, context.unended),
+                ],
                 error="" if walk.error is None else located(walk.error, walk.path().steps),
             )
 

@@ -74,7 +74,7 @@ class ScopeContexts:
 
     def _context(self, compiled: Compiled) -> WalkContext:
         instances = [each for each in Obligations.of(compiled, self.chosen).open if each.key not in self.skipped]
-        return WalkContext(compiled, instances, self.poll)
+        return WalkContext(compiled, instances, self.poll, outlasts_timers=True)
 
 
 def _fastest_walks(context: WalkContext) -> Walks:

@@ -95,7 +95,7 @@ class Scheduler:
         numbers = [*needed]
 
         def note(place: int, found: Result) -> None:
-            self.limit.note(refuted=found.refuted and not self.check.expects_findings, resumed=False)
+            self.limit.note(refuted=found.refuted, resumed=False)
             on_found(numbers[place], found)
 
         parallel = ParallelSearches[Result](

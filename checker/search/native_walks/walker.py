@@ -41,7 +41,7 @@ from clusterproof.checker.search.shared.answers import Counterexample
 from clusterproof.checker.search.shared.breadth_first import Path
 from clusterproof.checker.search.shared.monitor import LIVENESS, NO_DEADLOCK
 from clusterproof.checker.search.walks.context import WalkContext
-from clusterproof.checker.search.walks.fair_suffix import liveness_violations, path_to_error
+from clusterproof.checker.search.walks.fair_suffix import liveness_violations, outlasting, path_to_error
 from clusterproof.checker.search.walks.monitor import PropertyStatus, Violation, watches_given
 from clusterproof.checker.search.walks.schedule import Weights
 from clusterproof.checker.search.walks.summaries import Summary
@@ -246,6 +246,7 @@ class NativeWalks:
         walked = self._path(at[SUFFIX])
         entries = range(at[SUFFIX] + 1, size_of(trail.states) + 1)
         suffix = continued(context, Path(steps=(), rows=walked.rows[-1:]), trail, entries)
+        suffix = outlasting(context, walked, suffix, at[arrays.SUFFIX_LENGTH])
         for found in liveness_violations(context, walked, suffix):
             self._found.append(attrs.evolve(found, path=labelled(context, found.path)))
             self._stop_judging(context.monitor.statuses[context.property_instances.index(found.instance)])

@@ -7,7 +7,7 @@ walks meet timeless loops because they serve the clock last, and the traces of e
 
 from __future__ import annotations
 
-from collections.abc import Iterator, Sequence
+from collections.abc import Hashable, Iterator, Sequence
 from itertools import islice
 
 import attrs
@@ -17,10 +17,21 @@ from clusterproof.checker.search.shared.breadth_first import Path, StepName
 from clusterproof.checker.search.shared.endless_runs import breaks_property, starved_by, undecided_in, unfair_to
 from clusterproof.checker.search.shared.monitor import LIVENESS
 from clusterproof.checker.search.shared.slow_steps import SlowSteps
+from clusterproof.data_classes import define
 from clusterproof.fairness import Fairness
 from clusterproof.runtime.clock import JUMPS, LAST_SECONDS, step_length
 from clusterproof.runtime.compiled import Compiled
 from clusterproof.runtime.single_steps import steps_labelled
+
+
+@define(eq=False)
+class Tries:
+    """What earlier tries to let time pass have shown."""
+
+    ended: dict[Hashable, set[str]] = attrs.Factory(dict)
+    """For each loop and stride, the rows from which time ends the loop. Many tries count down the same timer."""
+    cut: int = 0
+    """The number of tries that ran out of steps."""
 
 
 def fairness_with_weak_clock(compiled: Compiled) -> dict[int, Fairness]:
@@ -43,7 +54,12 @@ def _is_fair(compiled: Compiled, found: Counterexample) -> bool:
 
 
 def with_time_passing(
-    compiled: Compiled, timeless: Counterexample, max_steps: int, *, pending: bool = False
+    compiled: Compiled,
+    timeless: Counterexample,
+    max_steps: int,
+    *,
+    pending: bool = False,
+    tries: Tries | None = None,
 ) -> Counterexample | None:
     """A counterexample that repeats the steps of a timeless loop, and waits once in each round.
 
@@ -56,7 +72,7 @@ def with_time_passing(
     rounds = [*_from_each_pause(compiled, timeless)] or [*_from_a_detour(compiled, timeless, max_steps)]
     for stride in strides:
         for stem, loop in rounds:
-            if (repeated := _repeated(compiled, stem, loop, stride, max_steps)) is None:
+            if (repeated := _repeated(compiled, stem, loop, stride, max_steps, tries or Tries())) is None:
                 continue
             path, loop_from = repeated
             found = attrs.evolve(timeless, path=path, loop_from=loop_from)
@@ -103,13 +119,23 @@ def _paths_by(compiled: Compiled, names: Sequence[StepName], start: str) -> Iter
 
 
 def _repeated(
-    compiled: Compiled, stem: Path, loop: Sequence[StepName], stride: int | None, max_steps: int
+    compiled: Compiled,
+    stem: Path,
+    loop: Sequence[StepName],
+    stride: int | None,
+    max_steps: int,
+    tries: Tries,
 ) -> tuple[Path, int] | None:
     """The run that waits before each round, and where its loop begins. None if a step fails, or no state recurs."""
     steps, rows = [*stem.steps], [*stem.rows]
     rounds: dict[str, int] = {}
+    ended = tries.ended.setdefault((*loop, stride), set())
     while rows[-1] not in rounds:
+        if rows[-1] in ended:
+            ended.update(rounds)
+            return None
         if len(steps) - len(stem.steps) >= max_steps:
+            tries.cut += 1
             return None
         rounds[rows[-1]] = len(steps)
         seconds = step_length(stride, compiled.seconds_until_due(rows[-1]))
@@ -119,6 +145,7 @@ def _repeated(
         for name in loop:
             step = next(iter(steps_labelled(compiled, rows[-1], *name)), None)
             if step is None:
+                ended.update(rounds)
                 return None
             steps.append(name)
             rows.append(step.row)

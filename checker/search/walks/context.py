@@ -14,6 +14,7 @@ from clusterproof.checker.search.shared.endless_runs import undecided_deadlock
 from clusterproof.checker.search.shared.memo import Memo, Projection, remember
 from clusterproof.checker.search.shared.monitor import NO_DEADLOCK, NO_DEADLOCK_CLAIM
 from clusterproof.checker.search.shared.slow_steps import SlowSteps
+from clusterproof.checker.search.shared.timeless_loops import Tries
 from clusterproof.checker.search.walks.cells import Cells
 from clusterproof.checker.search.walks.enabled import Disabled, Enabled, Possible
 from clusterproof.checker.search.walks.monitor import PropertyStatus, Violation, WalkMonitor
@@ -51,6 +52,8 @@ class WalkContext:
     property_instances: Sequence[PropertyInstance]
     poll: Callable[[], object] = lambda: None
     """A callback before each step, which may raise an exception to end the walk."""
+    outlasts_timers: bool = False
+    """Whether a run goes on until its longest timer is due. Callers with a fixed amount of work cannot afford that."""
     memo: Memo = field(init=False)
     disabled: Disabled = field(init=False)
     monitor: WalkMonitor = field(init=False)
@@ -66,10 +69,13 @@ class WalkContext:
     """The pools that ran out of ids."""
     undecided: dict[str, None] = field(init=False, factory=dict)
     """The lines of the wide choices because of which a deadlock, a loop or a step of the clock was left out."""
+    unended: dict[str, None] = field(init=False, factory=dict)
+    """The liveness properties that were still unmet when a run had to be cut."""
     draws: bool = field(init=False, default=False)
     """Whether a walk has met a wide range. States then seldom repeat, so each step runs just one drawn branch."""
-    ended_by_time: set[Hashable] = field(init=False, factory=set)
+    tried_loops: set[Hashable] = field(init=False, factory=set)
     """The timeless loops in which waits have shown no counterexample. Many walks end in the same ones."""
+    tries: Tries = field(init=False)
     slow_steps: SlowSteps = field(init=False)
     timed: bool = field(init=False)
     promises: dict[int, Fairness] = field(init=False)
@@ -110,8 +116,9 @@ class WalkContext:
         self.visited = VisitedStates.for_rows_like(self.compiled.initial_rows()[0])
         self.cells = Cells(self.visited.rows)
         self.taken = [0] * len(self.instances)
-        self.exhausted, self._jumps, self.ended_by_time = {}, {}, set()
-        self.undecided, self.draws = {}, False
+        self.exhausted, self._jumps, self.tried_loops = {}, {}, set()
+        self.undecided, self.unended, self.draws = {}, {}, False
+        self.tries = Tries()
 
     def drawn_start(self, rng: random.Random) -> int:
         """The number of a random initial state. If they come from a wide range, its ends are more likely."""

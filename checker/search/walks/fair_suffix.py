@@ -7,8 +7,10 @@ in an exhaustive check finds true counterexamples there.
 
 from __future__ import annotations
 
+import math
 import random
 from collections.abc import Iterable, Mapping, Sequence
+from contextlib import suppress
 
 from attrs import evolve, field
 
@@ -22,24 +24,25 @@ from clusterproof.checker.search.shared.monitor import LIVENESS, is_pending
 from clusterproof.checker.search.shared.timeless_loops import fairness_with_weak_clock, with_time_passing
 from clusterproof.checker.search.walks.context import WalkContext
 from clusterproof.checker.search.walks.enabled import Enabled
-from clusterproof.checker.search.walks.walk import Walk
 from clusterproof.claims import RESPONSES
 from clusterproof.data_classes import define
 from clusterproof.errors import ImpureError, UserCodeError
 from clusterproof.fairness import Fairness
+from clusterproof.runtime.clock import seconds_left
 from clusterproof.runtime.instances import PropertyInstance, Step
 
 MAX_STATES = 300
 """The number of last states that form the graph, if the suffix does not reach a stable state."""
 
+MAX_WAITING_STEPS = 30_000
+"""The most steps that a run takes to outlast a timer."""
 
-def fair_suffix(walk: Walk, rng: random.Random, max_steps: int) -> Path:
+
+def fair_suffix(context: WalkContext, row: str, rng: random.Random, max_steps: int) -> Path:
     """A fair path from the end of a walk.
 
     It ends in a stable state, outside the constraint, after `max_steps`, or when it only repeats its states.
     """
-    context = walk.context
-    row = walk.rows[-1]
     rows, steps = [row], list[StepName]()
     enabled = context.enabled_at(row)
     taken_at = [-1] * len(context.instances)
@@ -60,6 +63,44 @@ def fair_suffix(walk: Walk, rng: random.Random, max_steps: int) -> Path:
         seen.add(row)
         enabled.moved(row, changed)
     return Path(steps=tuple(steps), rows=tuple(rows))
+
+
+def outlasting(context: WalkContext, walked: Path, suffix: Path, max_steps: int) -> Path:
+    """The suffix, continued beyond its longest timer if `max_steps` ended it while a property was unmet.
+
+    If it has to be cut again, the context records the property.
+    """
+    if not _unmet_at_cut(context, walked, suffix, max_steps):
+        return suffix
+    waits = sum(instance is context.compiled.clock for instance, _ in suffix.steps)  # each takes at least a second
+    if waits and (waiting := _waiting_steps(context, suffix.rows[-1], max_steps / waits)):
+        rng = random.Random(0)  # noqa: S311  (a sample, not a secret)
+        suffix = suffix.joined(fair_suffix(context, suffix.rows[-1], rng, waiting + max_steps))
+        max_steps += waiting + max_steps
+    context.unended |= dict.fromkeys(_unmet_at_cut(context, walked, suffix, max_steps))
+    return suffix
+
+
+def _unmet_at_cut(context: WalkContext, walked: Path, suffix: Path, max_steps: int) -> list[str]:
+    """The names of the properties that wait in all last states of a suffix, if it neither rests nor repeats them."""
+    last, names = suffix.rows[-MAX_STATES:], list[str]()
+    if len(suffix.steps) < max_steps or len(set(last)) < len(last):
+        return names
+    for instance in (each.instance for each in context.monitor.open_endings() if each.kind != "promise"):
+        with suppress(UserCodeError, ImpureError):  # `liveness_violations` reports it
+            is_unmet = not any(context.memo.judge(instance, row).good for row in last)
+            if is_unmet and instance.prop.kind in RESPONSES:
+                is_unmet = is_pending_on(context, instance, (*walked.rows, *suffix.rows))
+            if is_unmet:
+                names.append(instance.prop.name)
+    return names
+
+
+def _waiting_steps(context: WalkContext, row: str, steps_per_second: float) -> int:
+    """The steps that a run may add to outlast the longest timer of a state."""
+    compiled = context.compiled
+    longest = max((seconds_left(compiled.schema.value_at(row, slot)) for slot in compiled.clock_slots), default=0)
+    return min(math.ceil(longest * steps_per_second), MAX_WAITING_STEPS) if context.outlasts_timers else 0
 
 
 def _fair_step(
@@ -150,11 +191,16 @@ class SuffixGraph:
         if timeless is None:
             return None
         loop = instance, timeless.path.rows[timeless.loop_from :], timeless.path.steps[timeless.loop_from :]
-        if loop in context.ended_by_time:
+        if loop in context.tried_loops:
             return None
-        found = with_time_passing(context.compiled, timeless, MAX_STATES, pending=pending)
+        # Each round of the loop waits for at least a second.
+        max_steps = MAX_STATES + _waiting_steps(context, timeless.path.rows[-1], len(loop[1]))
+        cut_before = context.tries.cut
+        found = with_time_passing(context.compiled, timeless, max_steps, pending=pending, tries=context.tries)
         if found is None:
-            context.ended_by_time.add(loop)
+            context.tried_loops.add(loop)
+            if context.tries.cut > cut_before:
+                context.unended[instance.prop.name] = None
         return found
 
     def _lasso(

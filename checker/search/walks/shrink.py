@@ -34,8 +34,8 @@ DETOURS = (2, 3, 4)
 MAX_STARTS = 1_000
 """The number of initial states with smaller numbers that are tried."""
 LONG, PATIENCE = 100, 50
-"""Attempts are slow with more than LONG steps. If another object has a shorter example, PATIENCE failures in a row end
-them.
+"""Attempts are slow with more than LONG steps. PATIENCE failures in a row end them if another object has a shorter
+example, or if a loop comes after that many waits, which count down a timer.
 """
 
 Size = tuple[int, int, int, tuple[int, ...]]
@@ -126,8 +126,14 @@ class _Shrinking:
         return self.best
 
     def _time_is_left(self) -> bool:
-        is_futile = self.is_spare and self._failures > PATIENCE and len(self.best.path.steps) > LONG
+        is_futile = self._failures > PATIENCE and self._is_slow()
         return work_clock.now() < self.deadline and not self.interrupted and not is_futile
+
+    def _is_slow(self) -> bool:
+        steps, clock = self.best.path.steps, self.context.compiled.clock
+        if self.is_spare:
+            return len(steps) > LONG
+        return self.best.loop_from is not None and sum(instance is clock for instance, _ in steps) > LONG
 
     def _take(self, found: Counterexample | None) -> bool:
         """Keep a counterexample if it is better than the best so far."""
