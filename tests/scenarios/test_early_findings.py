@@ -4,7 +4,7 @@ import gc
 from contextlib import suppress
 
 import pytest
-from support.kubernetes.builder import app
+from support.kubernetes.builder import apart, app
 
 from clusterproof import (
     Bounds,
@@ -138,13 +138,13 @@ def test_a_failed_test_ends(no_time_after_failure, search):
 
 
 @pytest.mark.parametrize(
-    "question", ["events: [worker-lost-not-deleted]", "faults: {crash-node: 1}\nproperties: [replicas-converge]"]
+    "question", ["events: [worker-lost]", "faults: {crash-node: 1}\nproperties: [replicas-converge]"]
 )
 @pytest.mark.parametrize("accept", ["", "accept: [replicas-converge]"])
 def test_only_a_certain_failure_ends_other_groups(no_time_after_failure, tmp_path, question, accept):
     """The second workload gets its verdict only if the finding of the first may be accepted."""
-    (tmp_path / "app.yaml").write_text("\n---\n".join(app(name, kind="StatefulSet", replicas=1) for name in "ab"))
-    (tmp_path / "check.yaml").write_text(f"manifests: app.yaml\n{question}\n{accept}\n")
+    (tmp_path / "app.yaml").write_text("\n---\n".join(app(name, replicas=2, pod=apart(name)) for name in "ab"))
+    (tmp_path / "check.yaml").write_text(f"manifests: app.yaml\nscope: {{workers: 2}}\n{question}\n{accept}\n")
 
     result = check(system_from(tmp_path / "check.yaml"))
 

@@ -7,6 +7,7 @@ from collections.abc import Sequence
 import attrs
 from attrs import field
 
+from clusterproof.checker.results.reasons import parts_of
 from clusterproof.checker.results.stop_reason import ALL_DECIDED, INTERRUPTED
 from clusterproof.checker.results.verdict import Verdict
 from clusterproof.checker.search.engines.learned.search.expected import expected_states
@@ -79,7 +80,8 @@ class Refutations:
             self._suspected[instance] = ()
             known = searches.answers.get(instance)
             is_proved = known is not None and known.verdict in (Verdict.PROVED, None)
-            if suspected and (is_proved or instance in searches.still_open()):
+            is_refuted_by_runs = known is not None and ALL_DECIDED in parts_of(known.reason)
+            if suspected and not is_refuted_by_runs and (is_proved or instance in searches.still_open()):
                 answer = replayed_refutation(suspected, self.compiled, searches.options.until)
                 searches.keep([answer] if answer else [], self._states)
 
