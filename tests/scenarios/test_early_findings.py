@@ -31,6 +31,8 @@ from clusterproof.checker.search.walks import fair_suffix
 from clusterproof.checker.testing import in_tests, searches
 from clusterproof.testing import PropertyFailed, check, explore, system_from
 
+pytestmark = pytest.mark.slow
+
 
 @state
 class Dials:
