@@ -11,7 +11,8 @@ from collections.abc import Collection, Iterator, Sequence
 
 import attrs
 
-from clusterproof.checker.check.audit import random_findings
+from clusterproof.checker.check.random_runs import random_findings
+from clusterproof.checker.check.selection import with_traces
 from clusterproof.checker.results.trace import Trace
 from clusterproof.checker.search.replay.building import build_trace
 from clusterproof.checker.search.replay.pinned import found_from, properties_named
@@ -19,9 +20,10 @@ from clusterproof.checker.search.replay.replay import MAX_RUNS, steps_called
 from clusterproof.checker.search.shared.answers import Counterexample
 from clusterproof.checker.search.shared.breadth_first import Path, StepName
 from clusterproof.checker.search.shared.monitor import LIVENESS
+from clusterproof.checker.search.shared.options import Options
+from clusterproof.checker.search.shared.stopping import Watchdog
 from clusterproof.checker.search.walks.context import WalkContext
 from clusterproof.checker.search.walks.fair_suffix import fair_suffix, is_pending_on, liveness_violations, may_violate
-from clusterproof.checker.search.walks.walk import Walk
 from clusterproof.checker.testing.failures import PropertyFailed, SpecWarning
 from clusterproof.claims import RESPONSES
 from clusterproof.runtime.compiled import Compiled
@@ -37,12 +39,14 @@ RANDOM_STEPS = 20_000
 
 def broken_nearby(whole: Compiled, parts: Sequence[PropertyInstance], steps: Sequence[StepName]) -> Trace | None:
     """A run with no other faults than these steps that breaks a property; None if a fixed number of runs do not."""
-    if found := next(_along_the_steps(WalkContext(whole, parts), steps), None):
+    if found := next(_along_the_steps(WalkContext(whole, parts, outlasts_timers=True), steps), None):
         return attrs.evolve(build_trace(whole, found), shortest=False)
     taken = {instance.action for instance, _ in steps}
     budgets = {each: 0 if each.fault and each not in taken else n for each, n in whole.system.budgets.items()}
     calmer = Compiled(attrs.evolve(whole.system, budgets=budgets), max_runs=MAX_RUNS)
-    for result in random_findings(calmer, properties_named(calmer, *parts[0].key), Bounds(), RANDOM_STEPS):
+    watchdog = Watchdog(Options.after_check(Bounds()), [])
+    for answer in random_findings(calmer, properties_named(calmer, *parts[0].key), watchdog, RANDOM_STEPS):
+        result = with_traces(calmer, answer, 0)
         if not result.traces:  # a function has raised an exception
             raise PropertyFailed(str(result))
         return result.traces[0]
@@ -57,7 +61,7 @@ def _along_the_steps(context: WalkContext, steps: Sequence[StepName]) -> Iterato
         path = Path(steps=(), rows=(start,))
         for step_name in steps:
             path = _with_step(whole, path, step_name, named)
-        rest = fair_suffix(Walk(context, 0, [path.rows[-1]]), chance, FAIR_STEPS)
+        rest = fair_suffix(context, path.rows[-1], chance, FAIR_STEPS)
         yield from liveness_violations(context, path, rest)
         run = path.joined(rest)
         recurs_from = len(path.steps) + rest.rows.index(rest.rows[-1])
