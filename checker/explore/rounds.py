@@ -23,11 +23,12 @@ from clusterproof.checker.search.shared.answers import Counterexample, located
 from clusterproof.checker.search.shared.breadth_first import Path
 from clusterproof.checker.search.walks.context import WalkContext
 from clusterproof.checker.search.walks.events import all_events
+from clusterproof.checker.search.walks.long_timers import broken_after_timers, counts_down
 from clusterproof.checker.search.walks.starvation import StarvationSearch
-from clusterproof.checker.search.walks.summaries import PythonWalks, Walks, WideRangeMet
+from clusterproof.checker.search.walks.summaries import PythonWalks, Summary, Walks, WideRangeMet
 from clusterproof.checker.search.walks.swarm import SwarmConfig
 from clusterproof.data_classes import define
-from clusterproof.errors import impure
+from clusterproof.errors import ImpureError, UserCodeError, impure
 
 ROUNDS_PER_DRAWN_WAITS = 3
 """One of so many rounds tries the seconds between timers. The others jump, which machine code does much faster."""
@@ -165,7 +166,7 @@ class Rounds:
 
 
 def _cut_warning(name: str) -> str:
-    return f"{name} was still unmet when a long run had to be cut, so that run says nothing about it; try `check`"
+    return f"{name} had no answer when a long run had to be cut, so that run says nothing about it; try `check`"
 
 
 def _undecided_warning(line: str) -> str:
@@ -188,6 +189,7 @@ class _Reports:
     _starvation: StarvationSearch = field(init=False)
     _claims_reported: list[int] = field(init=False)
     _drawn_length: float = field(init=False, default=FIRST_DRAWN_LENGTH)
+    _has_waited: bool = field(init=False, default=False)
 
     def __attrs_post_init__(self) -> None:
         self._begin()
@@ -227,6 +229,8 @@ class _Reports:
                 length = min(length, int(self._drawn_length))
             walk = self.walks.take(config, rng, length, SUFFIX_FACTOR * self.length)
             walk.found.extend(self._starvation.after(walk))
+            if number == 0:
+                walk = self._after_timers(walk)
             steps += walk.steps
             is_shown = self.shows and number == 0 and not walk.found and walk.is_from_start
             yield WalkReport(
@@ -248,6 +252,18 @@ class _Reports:
                 ],
                 error="" if walk.error is None else located(walk.error, walk.path().steps),
             )
+
+    def _after_timers(self, walk: Summary) -> Summary:
+        """Continue a walk that was cut during a long timer. That takes long, so each round does it once."""
+        context = self.context
+        if self._has_waited or walk.found or walk.error or not context.timed or not counts_down(context, walk.path()):
+            return walk
+        self._has_waited = True
+        try:
+            found = broken_after_timers(context, walk.path())
+        except (UserCodeError, ImpureError) as error:
+            return walk._replace(error=error)
+        return walk._replace(found=[evolve(each, path=context.with_unique_labels(each.path)) for each in found])
 
     def _new_claims(self) -> list[tuple[int, tuple[str, ...]]]:
         statuses, before = self.context.monitor.statuses, self._claims_reported

@@ -163,7 +163,7 @@ class EventSearch:
             return attrs.evolve(found, simulated=self._only_simulated(subject, result, limits))
 
         def unreported(request: Request) -> CheckResult:
-            whole = attrs.evolve(check, checkpoints=None, stop_at_first=False, expects_findings=True)
+            whole = attrs.evolve(check.tentative(), checkpoints=None, stop_at_first=False, expects_findings=True)
             if subject.groups:  # its properties cannot be pickled for a spawned process
                 whole = attrs.evolve(whole, workers=1)
             return self._checked(request, whole, attrs.evolve(bounds, seconds=limit.left()), progress, delays)[1]
@@ -183,7 +183,10 @@ class EventSearch:
         if self.limit_if_large is LimitKind.LARGE_SEARCH and not is_exempt:
             system = with_allowed_work(self.plan.request, system)
         subject = attrs.evolve(subject, system=with_delays(system, delays))
-        check = attrs.evolve(check.tentative(), audit=False)
+        is_final = not (
+            delays or self.group.judged_elsewhere or self.unanswered or self.plan.whole.inputs.has_real_nodes
+        )
+        check = attrs.evolve(check if is_final else check.tentative(), audit=False)
         if self.group.judged_elsewhere:  # their refutations are dropped, so they must not end the search
             check = attrs.evolve(check, stop_at_first=False)
         if subject.groups:  # they share the resources of nodes
@@ -391,7 +394,8 @@ class _Attempts:
 
     def _optional(self) -> _Attempts:
         """The attempts that can only lift a limit or find a flaw, and so have an allowance."""
-        return self._without_checkpoints(with_allowance(self.bounds))
+        attempts = self._without_checkpoints(with_allowance(self.bounds))
+        return attrs.evolve(attempts, check=attempts.check.tentative())
 
     def _without_checkpoints(self, bounds: Bounds) -> _Attempts:
         left = attrs.evolve(bounds, seconds=self._limit.left())

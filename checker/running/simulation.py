@@ -11,6 +11,7 @@ from attrs import field
 from clusterproof.checker import work_clock
 from clusterproof.checker.check.obligations import Obligations
 from clusterproof.checker.check.selection import with_traces
+from clusterproof.checker.inputs.targets.own_code import own_actions_of
 from clusterproof.checker.inputs.targets.request import Request
 from clusterproof.checker.inputs.targets.shared_traces import trace_with_request
 from clusterproof.checker.inputs.targets.subject import Subject
@@ -23,7 +24,7 @@ from clusterproof.checker.search.cluster_simulator.scenarios import Scenario, Sc
 from clusterproof.checker.search.replay.replay import ReplayError
 from clusterproof.checker.search.shared.answers import Counterexample, EngineAnswer
 from clusterproof.checker.search.simulator import LimitError
-from clusterproof.checker.search.simulator.records import OwnActionError
+from clusterproof.checker.search.simulator.records import OwnActionError, StepLimitError
 from clusterproof.data_classes import define
 from clusterproof.excuses import Excuse
 from clusterproof.properties.needed_excuses import needed_excuses
@@ -49,7 +50,7 @@ class Simulation:
     failure: str = field(init=False, default="")
     """Why the last of the other scenarios has no answer."""
     own_error: str = field(init=False, default="")
-    """What an action of the user has raised in a scenario."""
+    """What an action of the user has raised in a scenario, or that a scenario with such actions has not ended."""
     needed_excuses: dict[str, Excuse] = field(init=False, factory=dict)
     """The workloads that still wait for a lost worker at the end of the last scenario. No repair brings one back."""
     _player: ScenarioPlayer | None = field(init=False, default=None)
@@ -95,6 +96,8 @@ class Simulation:
             self.failure = f"a simulated run has no answer: {error}"
             if isinstance(error, OwnActionError):
                 self.own_error = str(error)
+            elif isinstance(error, StepLimitError) and own_actions_of(self.subject.system):
+                self.own_error = f"a run with your actions does not end: {error}.\n  use check to see its loop"
         else:
             self.runs += 1
             self.needed_excuses = needed_excuses(player.state)

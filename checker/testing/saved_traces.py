@@ -47,4 +47,7 @@ def as_saved(system: System[Any], trace: Trace) -> System[Any]:
     dropped = set(test.texts("properties")) - {trace.property_name, *now.properties}
     properties = tuple(name for name in asked.properties if name not in dropped)
     asked = attrs.evolve(asked, settings=settings, group=(*asked.group, *new), properties=properties)
-    return system_of(source.as_asked(asked))
+    source = source.as_asked(asked)
+    if TEST not in trace.run:  # the options of a command may have changed the nodes or the manifests that it read
+        source = attrs.evolve(source, inputs=None).with_inputs()
+    return system_of(source)

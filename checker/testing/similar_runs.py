@@ -24,6 +24,7 @@ from clusterproof.checker.search.shared.options import Options
 from clusterproof.checker.search.shared.stopping import Watchdog
 from clusterproof.checker.search.walks.context import WalkContext
 from clusterproof.checker.search.walks.fair_suffix import fair_suffix, is_pending_on, liveness_violations, may_violate
+from clusterproof.checker.search.walks.long_timers import broken_after_timers, counts_down
 from clusterproof.checker.testing.failures import PropertyFailed, SpecWarning
 from clusterproof.claims import RESPONSES
 from clusterproof.runtime.compiled import Compiled
@@ -57,6 +58,7 @@ def _along_the_steps(context: WalkContext, steps: Sequence[StepName]) -> Iterato
     """The counterexamples among the runs that take as many of the steps as they can, and then go on fairly."""
     whole, named = context.compiled, {instance for instance, _ in steps}
     chance = random.Random(0)  # noqa: S311  (a sample, not a secret)
+    has_waited = False
     for start in context.starts[:MAX_STARTS]:
         path = Path(steps=(), rows=(start,))
         for step_name in steps:
@@ -64,6 +66,9 @@ def _along_the_steps(context: WalkContext, steps: Sequence[StepName]) -> Iterato
         rest = fair_suffix(context, path.rows[-1], chance, FAIR_STEPS)
         yield from liveness_violations(context, path, rest)
         run = path.joined(rest)
+        if not has_waited and len(rest.steps) == FAIR_STEPS and counts_down(context, run):
+            has_waited = True  # it takes too long for every initial state
+            yield from broken_after_timers(context, run)
         recurs_from = len(path.steps) + rest.rows.index(rest.rows[-1])
         for each in context.property_instances:
             is_liveness = each.prop.kind in LIVENESS
@@ -71,7 +76,7 @@ def _along_the_steps(context: WalkContext, steps: Sequence[StepName]) -> Iterato
             loop_from = recurs_from if is_liveness and recurs_from < len(run.steps) else None
             if found := found_from(whole, each, start, run.steps, each.prop.doc, loop_from):
                 yield found
-            elif is_liveness and len(rest.steps) == FAIR_STEPS and _is_open(context, each, run):
+            elif context.unended or (is_liveness and len(rest.steps) == FAIR_STEPS and _is_open(context, each, run)):
                 text = f"{each.prop.name} has no answer {FAIR_STEPS:,} steps after the pinned ones; run check, too"
                 warnings.warn(text, SpecWarning, stacklevel=7)
 

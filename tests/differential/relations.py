@@ -103,8 +103,8 @@ def in_simulations(check: Checker, drawn: Drawn) -> Broken:
 
 def on_one_cluster(check: Checker, drawn: Drawn) -> Broken:
     """Each proof holds on the nodes that the row `scope` names, if these are more than the two of any group."""
-    base = check.report(drawn)
-    workers = re.search(r"scope .*?(\d+) workers", base.text)[1]
+    base = check.report(drawn, "-v")
+    workers = re.search(r"  scope .*?(\d+) workers", base.text)[1]
     return None if workers == "2" else _lost_proofs(base.table, check.table(drawn, f"--workers={workers}"))
 
 

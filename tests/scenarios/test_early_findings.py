@@ -19,6 +19,7 @@ from clusterproof import (
     process,
     require,
     state,
+    testing,
     weak,
 )
 from clusterproof.checker.check import early_runs
@@ -212,3 +213,41 @@ def test_a_cut_run_is_reported(monkeypatch, clients):
 
     assert verdicts(result) == [Verdict.UNDETERMINED]
     assert [each.split()[0] for each in result.warnings] == ["finishes"]
+
+
+def polling(timeout):
+    """Return a client whose invariant breaks at its timeout, after many short waits."""
+
+    @process(fair=weak)
+    async def client(s: Dials) -> None:
+        await label("begin")
+        deadline: Timer = Timer(timeout)
+        while not s.is_done:
+            pause: Timer = Timer(2)
+            await label("call", within_seconds=2)
+            require(pause.due())
+            s.is_done = deadline.due()
+
+    @always
+    def goes_on(s: Dials) -> Claims:
+        yield claim(not s.is_done, "it goes on")
+
+    return System(Dials(), components=[client], properties=[goes_on])
+
+
+@pytest.mark.slow
+def test_an_invariant_is_judged_after_a_timeout():
+    """A run outlasts a timer even while every property holds."""
+    assert verdicts(explore_system(polling(400), seed=1, examples=1, steps=30)) == [Verdict.REFUTED]
+
+
+@pytest.mark.slow
+def test_a_longer_timer_is_no_fix(tmp_path, monkeypatch):
+    """A regression test waits for the later timeout."""
+    monkeypatch.setattr("clusterproof.checker.testing.similar_runs.FAIR_STEPS", 30)
+    monkeypatch.setattr("clusterproof.checker.testing.similar_runs.random_findings", lambda *_: ())
+    with pytest.raises(testing.PropertyFailed):
+        testing.check(polling(4), out=tmp_path)
+
+    with pytest.raises(testing.PropertyFailed, match="REFUTED"):
+        testing.assert_fixed(polling(100), next(tmp_path.glob("*.json")))

@@ -8,7 +8,7 @@ import pytest
 from support.kubernetes.builder import bare_pod, job, workload
 
 from clusterproof import Component, SpecError, choose, evolve, require, weak
-from clusterproof.testing import Cluster, check, create_pod, edited, explore, pods_of, system_from
+from clusterproof.testing import Cluster, PodId, check, create_pod, delete_pod, edited, explore, pods_of, system_from
 
 pytestmark = pytest.mark.slow
 
@@ -91,3 +91,23 @@ def test_other_owners_are_no_mistake():
     others = bare_pod("bare"), job(), workload("db", kind="StatefulSet"), workload("agent", kind="DaemonSet")
     with pytest.raises(SpecError, match="`restarts` of pods"):
         check(with_admin("restarts", -1, *others, events="rollout"))
+
+
+def test_an_endless_run_fails_a_random_search():
+    """A component that loops only while two events overlap does not pass on the other runs."""
+    reaper = Component("reaper", fair=weak)
+
+    @reaper.action
+    def reap(c: Cluster, p: PodId) -> None:
+        require(p in c.pods and c.pods[p].ready and not c.pods[p].deleting)
+        require(any(each.unschedulable for each in c.nodes.values()) and not all(e.up for e in c.machines.values()))
+        delete_pod(c, p, force=True)
+
+    system = system_from(
+        manifests=[workload(replicas=1)],
+        events=["worker-lost", "upgrade"],
+        settings={"workers": 3},
+        components=[reaper],
+    )
+    with pytest.raises(SpecError, match="does not end"):
+        explore(system, seed=1, examples=20, database=None)

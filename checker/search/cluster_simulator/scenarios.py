@@ -8,7 +8,7 @@ from __future__ import annotations
 
 import itertools
 from collections import Counter
-from collections.abc import Hashable, Iterator, Sequence
+from collections.abc import Hashable, Sequence
 from contextlib import suppress
 from functools import partial
 from typing import Any
@@ -26,6 +26,7 @@ from clusterproof.checker.search.simulator.tasks import draw
 from clusterproof.checker.search.simulator.traces import Rows
 from clusterproof.checker.search.walks.context import WalkContext
 from clusterproof.checker.search.walks.fair_suffix import liveness_violations
+from clusterproof.checker.search.walks.long_timers import safety_violations
 from clusterproof.claims import RESPONSES, Property
 from clusterproof.data_classes import frozen
 from clusterproof.equal_names import is_all_built_in
@@ -291,24 +292,4 @@ class ScenarioPlayer(Simulator[Cluster]):
         rows.follow(self.history, self.now)
         path, context = rows.path(), WalkContext(compiled, instances, lambda: None)
         start = Path(steps=(), rows=path.rows[:1])
-        return [*_safety_violations(context, path, instances), *liveness_violations(context, start, path)]
-
-
-def _safety_violations(
-    context: WalkContext, path: Path, instances: Sequence[PropertyInstance]
-) -> Iterator[Counterexample]:
-    """For each invariant and each property of steps, the path up to its first false claim."""
-    for instance in (each for each in instances if each.prop.kind in ("always", "step")):
-        for number, row in enumerate(path.rows):
-            if instance.prop.kind == "always":
-                judgement = context.memo.judge(instance, row)
-            elif number and (step := context.step_named(path.rows[number - 1], path.steps[number - 1])):
-                info = step.instance.info if instance.prop.wants_step else None
-                judgement = context.memo.judge(instance, path.rows[number - 1], step.raw, info)
-            else:
-                continue
-            if not judgement.holds:
-                says = next(made.says for made, _ in judgement.claims if not made.holds)
-                before = Path(steps=path.steps[:number], rows=path.rows[: number + 1])
-                yield Counterexample(instance=instance, says=says, path=before, shortest=False)
-                break
+        return [*safety_violations(context, path, instances), *liveness_violations(context, start, path)]

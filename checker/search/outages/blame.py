@@ -103,10 +103,14 @@ class Blame:
 
     @cached_property
     def _never_undone(self) -> tuple[int, Effect] | None:
-        """The last own step whose change to an object of an own goal lasts. The cause may still lie in Kubernetes."""
-        for at, step in reversed(self._steps.items()) if self._is_own_goal else ():
+        """The last own step whose change to a Node, or to an object of an own goal, lasts. It need not be the cause."""
+
+        def matters(change: Change) -> bool:
+            return change.object_name in self._focus if self._is_own_goal else change.object_name.startswith("Node/")
+
+        for at, step in () if self._is_safety else reversed(self._steps.items()):
             if step.is_own and not step.fault and not self._originals.is_replaced(step):
-                lasting = tuple(each for each in self._effect(at) if each.object_name in self._focus)
+                lasting = tuple(filter(matters, self._effect(at)))
                 for row in self._rows[at + 1 :] if lasting else ():
                     since = self._differences.between(self._rows[at - 1], row)
                     lasting = tuple(each for each in lasting if each in since)

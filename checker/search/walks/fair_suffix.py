@@ -73,7 +73,7 @@ def outlasting(context: WalkContext, walked: Path, suffix: Path, max_steps: int)
     if not _unmet_at_cut(context, walked, suffix, max_steps):
         return suffix
     waits = sum(instance is context.compiled.clock for instance, _ in suffix.steps)  # each takes at least a second
-    if waits and (waiting := _waiting_steps(context, suffix.rows[-1], max_steps / waits)):
+    if waits and (waiting := waiting_steps(context, suffix.rows[-1], max_steps / waits)):
         rng = random.Random(0)  # noqa: S311  (a sample, not a secret)
         suffix = suffix.joined(fair_suffix(context, suffix.rows[-1], rng, waiting + max_steps))
         max_steps += waiting + max_steps
@@ -96,7 +96,7 @@ def _unmet_at_cut(context: WalkContext, walked: Path, suffix: Path, max_steps: i
     return names
 
 
-def _waiting_steps(context: WalkContext, row: str, steps_per_second: float) -> int:
+def waiting_steps(context: WalkContext, row: str, steps_per_second: float) -> int:
     """The steps that a run may add to outlast the longest timer of a state."""
     compiled = context.compiled
     longest = max((seconds_left(compiled.schema.value_at(row, slot)) for slot in compiled.clock_slots), default=0)
@@ -194,7 +194,7 @@ class SuffixGraph:
         if loop in context.tried_loops:
             return None
         # Each round of the loop waits for at least a second.
-        max_steps = MAX_STATES + _waiting_steps(context, timeless.path.rows[-1], len(loop[1]))
+        max_steps = MAX_STATES + waiting_steps(context, timeless.path.rows[-1], len(loop[1]))
         cut_before = context.tries.cut
         found = with_time_passing(context.compiled, timeless, max_steps, pending=pending, tries=context.tries)
         if found is None:

@@ -20,8 +20,6 @@ class _Field(NamedTuple):
     collection: str
     key: Any
     name: str
-    is_assigned: bool
-    """Whether it is known to be assigned by itself, and not as a part of a new object."""
 
 
 class _Rule(NamedTuple):
@@ -48,8 +46,8 @@ _RULES = {
 def refuse_unsupported_values(c: Cluster, action: str) -> None:
     """Raise SpecError if the running action has given a field such a value."""
     is_recorded: bool = isinstance(c, View)
-    for collection, key, name, is_assigned in _written_fields(c) if is_recorded else _all_fields(c):
-        if name == "owner" and not is_assigned and _has_template(c, key):  # a new pod comes with its owner
+    for collection, key, name in _written_fields(c) if is_recorded else _all_fields(c):
+        if name == "owner" and _has_template(c, key):  # a new pod comes with its owner
             continue
         rule, value = _RULES[collection][name], getattr(getattr(c, collection)[key], name)
         if not rule.allows(c, value):
@@ -66,14 +64,14 @@ def _written_fields(c: Any) -> Iterator[_Field]:
         for (key, record), name in product(root.shape.children[collection].children.items(), rules):
             slot = record.children[name].slot
             if slot in written and key in getattr(c, collection):
-                yield _Field(collection, key, name, is_assigned=slot in recorder.writes)
+                yield _Field(collection, key, name)
 
 
 def _all_fields(c: Cluster) -> Iterator[_Field]:
     """The simulator has no such record."""
     for collection, rules in _RULES.items():
         for key, name in product(getattr(c, collection), rules):
-            yield _Field(collection, key, name, is_assigned=False)
+            yield _Field(collection, key, name)
 
 
 def _has_template(c: Cluster, p: PodId) -> bool:
