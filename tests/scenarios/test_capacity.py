@@ -33,8 +33,9 @@ def raising(error):
 
 
 @pytest.mark.parametrize(("size", "fit", "left", "code"), [(1000, Fit.NO, -600, 1), (1600, Fit.EVERY_ORDER, 0, 0)])
-def test_each_node_gets_its_answer(tmp_path, size, fit, left, code):
-    """The JSON has the result and the CPU that is left or missing, and the answer is printed before the report."""
+def test_each_node_gets_its_answer(tmp_path, monkeypatch, size, fit, left, code):
+    """The JSON has the result and the CPU that is left or missing, and a long check prints it before the report."""
+    monkeypatch.setattr("clusterproof.checker.reports.terminal.progress.CAPACITY_SECONDS", -1)
     found = checked(tmp_path, [*workers(size, size), *FOUR], LOST)
 
     assert found.code == code

@@ -104,7 +104,7 @@ def test_an_endless_run_fails_a_random_search():
         delete_pod(c, p, force=True)
 
     system = system_from(
-        manifests=[workload(replicas=1)],
+        manifests=[workload(container={"readinessProbe": None}, replicas=1)],
         events=["worker-lost", "upgrade"],
         settings={"workers": 3},
         components=[reaper],
