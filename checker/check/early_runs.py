@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import math
 from collections.abc import Sequence
 
 import attrs
@@ -9,6 +10,8 @@ from attrs import field
 
 from clusterproof.checker.check.selection import OnRefuted, report_refuted, with_traces
 from clusterproof.checker.check.single_faults import Results
+from clusterproof.checker.results.codes import UNKNOWN_CAUSE
+from clusterproof.checker.results.result import PropertyResult
 from clusterproof.checker.results.stop_reason import ALL_DECIDED, FIRST_REFUTATION
 from clusterproof.checker.results.verdict import Verdict
 from clusterproof.checker.search.engines.searches import CONTRADICTION
@@ -49,11 +52,22 @@ class EarlyRuns:
         if not self._refuted:
             return
         unsettled = {each.instance for each in findings if not each.settled}.intersection(instances)
-        if unsettled and unsettled <= self._refuted.keys():
+        if unsettled and all(each in self._refuted and self._is_enough(self._refuted[each]) for each in unsettled):
             raise Cut(ALL_DECIDED)
         if search.options.stop_at_first:
             raise Cut(FIRST_REFUTATION)
         search.watchdog.refuted_at = search.watchdog.refuted_at or self.time.refuted_at
+
+    def _is_enough(self, found: PropertyResult) -> bool:
+        """Whether the search need not go on for a shorter counterexample.
+
+        A cluster is diagnosed in its last state, where a needless step, such as an uncordon, can hide the cause and
+        the fix. And a caller that waits for every answer may accept findings by the code of the shortest one.
+        """
+        trace = found.traces[0]
+        if not (trace.codes and trace.why and trace.why.failure) or any(each.is_own for each in trace.steps):
+            return True
+        return UNKNOWN_CAUSE not in trace.codes and self.time.more_seconds < math.inf
 
     def _take(self, instances: Sequence[PropertyInstance], watchdog: Watchdog, states: int) -> None:
         from clusterproof.checker.check.random_runs import random_findings  # noqa: PLC0415  (most searches are small)

@@ -8,6 +8,7 @@ from textwrap import shorten
 from clusterproof.checker.render.escape import printable
 from clusterproof.checker.render.fixes import fix_rows
 from clusterproof.checker.render.focus import initial_in_focus, is_event
+from clusterproof.checker.render.outages.text import outage_lines
 from clusterproof.checker.render.phrases import change_cells, claim_of, code_rows, ending, reasons, step_text, time_text
 from clusterproof.checker.render.text import Printed, execution_lines
 from clusterproof.checker.reports.terminal.layout import Terminal
@@ -60,7 +61,9 @@ class Finding:
         ]
         rows = [(heading, limited(lines, MAX_REASONS, MORE_LINES)) for heading, lines in causes]
         yield from terminal.rows([*rows, *self.fixes(MAX_CHANGES)], COLUMN)
-        if with_steps:
+        if with_steps and first.outage:
+            yield from outage_lines(first.outage, terminal.width)
+        elif with_steps:
             yield from terminal.with_full_names.rows([("steps", step_lines(first, terminal.width - COLUMN))], COLUMN)
 
     def fixes(self, limit: int) -> list[tuple[str, list[str]]]:

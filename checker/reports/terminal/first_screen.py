@@ -66,11 +66,7 @@ def shown_runs(outcome: ReportData) -> Iterator[list[str]]:
 
 def _by_reason(outcome: ReportData, verdict: Verdict | None) -> dict[str, list[PropertyResult]]:
     """The properties with a verdict, by reason. The number of states in a reason is ignored."""
-    groups: dict[str, list[PropertyResult]] = {}
-    for one in outcome.result.properties:
-        if one.verdict is verdict:
-            groups.setdefault(without_counts(one.reason), []).append(one)
-    return groups
+    return grouped((without_counts(one.reason), one) for one in outcome.result.properties if one.verdict is verdict)
 
 
 def _errors(outcome: ReportData) -> Iterator[list[str]]:
