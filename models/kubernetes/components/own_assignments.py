@@ -10,6 +10,7 @@ from itertools import product
 from typing import Any, NamedTuple
 
 from clusterproof import SpecError
+from clusterproof.data_classes import frozen
 from clusterproof.equal_names import helper_ignoring
 from clusterproof.models.kubernetes.state import Cluster, ConditionStatus
 from clusterproof.models.kubernetes.state.names import PodId, ReplicaSetId
@@ -22,7 +23,8 @@ class _Field(NamedTuple):
     name: str
 
 
-class _Rule(NamedTuple):
+@frozen
+class _Rule:
     allows: Callable[[Cluster, Any], bool]
     advice: str
 
