@@ -256,11 +256,14 @@ class _Reports:
     def _after_timers(self, walk: Summary) -> Summary:
         """Continue a walk that was cut during a long timer. That takes long, so each round does it once."""
         context = self.context
-        if self._has_waited or walk.found or walk.error or not context.timed or not counts_down(context, walk.path()):
+        if self._has_waited or walk.found or walk.error or not context.timed:
+            return walk
+        path = walk.path()
+        if not counts_down(context, path):
             return walk
         self._has_waited = True
         try:
-            found = broken_after_timers(context, walk.path())
+            found = broken_after_timers(context, path)
         except (UserCodeError, ImpureError) as error:
             return walk._replace(error=error)
         return walk._replace(found=[evolve(each, path=context.with_unique_labels(each.path)) for each in found])

@@ -12,17 +12,16 @@ from clusterproof.checker import work_clock
 from clusterproof.checker.answering.checking import check_subject
 from clusterproof.checker.answering.exploring import MIN_PREPARATION_SECONDS, explore_subject
 from clusterproof.checker.check.selection import selected
-from clusterproof.checker.drill.names import drill_names
 from clusterproof.checker.inputs.targets.division import with_only_properties
 from clusterproof.checker.inputs.targets.request import Request
 from clusterproof.checker.inputs.targets.subject import Preparation, Subject
-from clusterproof.checker.reports.conclusion.expected import ExpectedFindings, accepted_of
 from clusterproof.checker.reports.terminal.progress import ProgressLine
 from clusterproof.checker.results.result import CheckResult, PropertyResult
 from clusterproof.checker.running.one_check import OneCheck, play_first, with_time_left
 from clusterproof.checker.running.one_search import OneSearch
 from clusterproof.checker.search.shared.memory import rare_collections
 from clusterproof.checker.search.shared.time_left import SECONDS_AFTER_FAILURE
+from clusterproof.checker.testing.accepted import expected_in_tests
 from clusterproof.checker.testing.building import Source
 from clusterproof.system import Bounds
 from clusterproof.wording import dashed
@@ -39,7 +38,7 @@ def check_source(
     subject = _subject(source, preparation, properties)
     preparation.started = work_clock.now()  # the initial states have a time limit of their own
     subject = with_time_left(subject, bounds or Bounds(), preparation)
-    check = OneCheck(orders=orders, expects_findings=bool(accepted_of(subject, drill_names)))
+    check = OneCheck(orders=orders, expects_findings=bool(expected_in_tests(subject).accepted))
     if not check.expects_findings:
         check = attrs.evolve(check, seconds_after_failure=SECONDS_AFTER_FAILURE)
     return check_subject(subject, ProgressLine(io.StringIO()), check)
@@ -52,7 +51,7 @@ def explore_source(source: Source, properties: Iterable[str] | None, search: One
     bounds = Bounds(seconds=max(search.seconds, MIN_PREPARATION_SECONDS))
     preparation = attrs.evolve(source.preparation(), bounds=bounds, for_walks=True)
     subject = _subject(source, preparation, properties)
-    expected = ExpectedFindings(accepted=accepted_of(subject, drill_names), earlier={})
+    expected = expected_in_tests(subject)
     search = attrs.evolve(search, stops_after_finding=not expected.accepted)
     if not subject.groups:  # the whole cluster may not confirm the finding of a group
         search = attrs.evolve(search, more_seconds=SECONDS_AFTER_FAILURE)
@@ -61,9 +60,7 @@ def explore_source(source: Source, properties: Iterable[str] | None, search: One
 
 def has_finding(result: CheckResult, subject: Subject) -> bool:
     """Whether something is refuted that the user does not accept."""
-    return bool(
-        ExpectedFindings(accepted=accepted_of(subject, drill_names), earlier={}).judge(result, subject).unexpected
-    )
+    return bool(expected_in_tests(subject).judge(result, subject).unexpected)
 
 
 def named_but_untested(result: CheckResult, subject: Subject) -> list[PropertyResult]:

@@ -7,7 +7,6 @@ it reads a changed file, or if its objects differ. So none is missed if a source
 from collections.abc import Collection, Iterator, Mapping, Sequence
 from pathlib import Path
 
-import attrs
 from attrs import Factory, evolve
 
 from clusterproof.checker.drill.change.ledger import Claim, Entry, belongs, claims_of, ledger_of
@@ -109,7 +108,7 @@ class ReviewPlan:
             if results[name].result.is_interrupted:
                 break
         rest = [name for name in self.plans if name not in results]
-        scope = attrs.evolve(self.scope, left_out=rest, limit="the interruption") if rest else self.scope
+        scope = evolve(self.scope, left_out=rest, limit="the interruption") if rest else self.scope
         return Review(results=results, scope=scope)
 
 
@@ -167,7 +166,7 @@ class _Planner:
             excused = change.errors.known if is_first else change.after.omitted  # new errors fail by themselves
             plan = planned_change(old, _without_blame(new, excused), change, self.versions.name)
             needs_old = self.scope.is_strict or (is_first and plan.new.facts.choice.fail_on != "breakage")
-            self.plans[name] = attrs.evolve(plan, is_strict=self.scope.is_strict, needs_old_version=needs_old)
+            self.plans[name] = evolve(plan, is_strict=self.scope.is_strict, needs_old_version=needs_old)
         (self.scope.touched if is_touched else self.scope.unaffected).append(name)
 
     def add_further(self, name: str, earlier: str) -> None:
@@ -182,7 +181,7 @@ class _Planner:
 def _without_blame(side: Side, excused: Collection[Omission]) -> Side:
     """A version in which some omissions fail only `--strict`, even if they are declared sources."""
     folders = (
-        attrs.evolve(folder, essential=[each for each in folder.essential if not {*each.omitted} <= {*excused}])
+        evolve(folder, essential=[each for each in folder.essential if not {*each.omitted} <= {*excused}])
         for folder in side.inputs.folders
     )
-    return attrs.evolve(side, inputs=attrs.evolve(side.inputs, folders=tuple(folders)))
+    return evolve(side, inputs=evolve(side.inputs, folders=tuple(folders)))

@@ -11,8 +11,7 @@ from clusterproof.checker.drill.report.words import short_names
 from clusterproof.checker.inputs.clusters.present.factors import Factor, Obstacle
 from clusterproof.checker.mistakes.wording import some_names
 from clusterproof.checker.render.escape import printable
-from clusterproof.checker.reports.diagnostics.diagnostic import wrapped
-from clusterproof.checker.reports.terminal.layout import PLAIN_WIDTH, Terminal
+from clusterproof.checker.reports.terminal.layout import PLAIN_WIDTH, Terminal, wrapped
 from clusterproof.groups import grouped
 from clusterproof.wording import counted, duration, limited, series
 

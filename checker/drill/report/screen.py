@@ -35,9 +35,8 @@ from clusterproof.checker.reports.diagnostics.diagnostic import (
     events_text,
     lines_of_others,
     named_events,
-    wrapped,
 )
-from clusterproof.checker.reports.terminal.layout import PLAIN_WIDTH, Terminal
+from clusterproof.checker.reports.terminal.layout import PLAIN_WIDTH, Terminal, wrapped
 from clusterproof.groups import grouped
 from clusterproof.wording import limited, listed
 

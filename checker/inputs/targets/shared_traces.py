@@ -67,9 +67,9 @@ def as_file(trace: Trace, directory: Path) -> Trace:
     request = Request.from_json(json.loads(json.dumps(trace.run["request"])))
     typed = {_from(directory, path): path for path in paths_in(request)}
     asked = with_paths(request, lambda path: _from(directory, path))
-    here = f"{Path.cwd()}{os.sep}"
-    run = {**trace.run, "request": asked.to_json(), "typed": typed, "system": _without(here, trace.run.get("system"))}
-    return attrs.evolve(trace, run=run, why=_without(here, trace.why))
+    system = without_this_folder(trace.run.get("system"))
+    run = {**trace.run, "request": asked.to_json(), "typed": typed, "system": system}
+    return attrs.evolve(trace, run=run, why=without_this_folder(trace.why))
 
 
 def without_manifests(trace: Trace) -> Trace:

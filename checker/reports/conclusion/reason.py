@@ -2,6 +2,8 @@
 
 from enum import Enum
 
+from clusterproof.wording import dashed
+
 
 class Reason(Enum):
     """Each reason has its exit code, and its words in the last line. Of two with one exit code, the first counts."""
@@ -36,7 +38,7 @@ class Reason(Enum):
     @property
     def code(self) -> str:
         """Its name in the JSON, such as `not-read`."""
-        return self.name.lower().replace("_", "-")
+        return dashed(self.name.lower())
 
 
 OF_STRICT = (Reason.STRICT, Reason.STRICT_CAVEATS)

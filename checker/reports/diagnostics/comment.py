@@ -44,7 +44,7 @@ class Item:
 def item_of(label: str, alert: Alert) -> Item:
     """The item for findings with one cause."""
     first = alert.first
-    place = f"{first.file}:{first.line}: " if first.file and not first.change_has_place else ""
+    place = f"{first.place}: " if first.file and not first.change_has_place else ""
     cause = "" if first.rule in ("outage", "never-answers") else f"{first.cause}: "
     label = "weak" if alert.is_weakness else label
     return Item(label, cause + alert.what_happens, first.change and place + first.change)

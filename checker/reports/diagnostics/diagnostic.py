@@ -5,14 +5,13 @@ Its texts are the user's, unescaped. Only the functions here make them safe to p
 
 from collections.abc import Iterable, Iterator
 from enum import Enum
-from textwrap import wrap
 from typing import Any
 
 from attrs import evolve, field
 
 from clusterproof.checker.render.escape import markdown, printable
 from clusterproof.checker.render.fixes import FIX
-from clusterproof.checker.reports.terminal.layout import Terminal
+from clusterproof.checker.reports.terminal.layout import FOR_THE_REST, Terminal, wrapped
 from clusterproof.checker.results.diff import Diff
 from clusterproof.data_classes import frozen
 from clusterproof.wording import listed
@@ -21,9 +20,6 @@ GUTTER = 5
 """The room for the number of a line."""
 INDENT = GUTTER + 3
 LABEL_WIDTH = 18
-MIN_WIDTH = 30
-_FOR_THE_REST = " (-v)"
-"""It ends a shortened text, except in a comment, which has no such option."""
 
 
 class Level(Enum):
@@ -124,19 +120,6 @@ def named_events(blocks: Iterable[Diagnostic], briefs: Iterable[Diagnostic] = ()
     return [(each.event, each.name) for each in effects]
 
 
-def wrapped(text: str, width: int, limit: int | None = None, indent: str = "") -> list[str]:
-    """A text in at most `limit` printable lines. A word stays whole, because it may be a path."""
-    return wrap(
-        printable(text),
-        max(width, MIN_WIDTH),
-        subsequent_indent=indent,
-        break_on_hyphens=False,
-        break_long_words=False,
-        max_lines=limit,
-        placeholder=f" ...{_FOR_THE_REST}",
-    )
-
-
 def block_lines(
     diagnostic: Diagnostic, terminal: Terminal, limit: int | None = None, label_width: int = LABEL_WIDTH
 ) -> list[str]:
@@ -197,11 +180,11 @@ def markdown_block(diagnostic: Diagnostic, limit: int | None = None) -> str:
     title = _markdown_text(f"{diagnostic.tag}: {diagnostic.title}")
     heading = _headed(diagnostic, diagnostic.title, Terminal(), limit, style="")
     body = [
-        f"    {line.removesuffix(_FOR_THE_REST)}" for line in block_lines(diagnostic, Terminal(), limit)[len(heading) :]
+        f"    {line.removesuffix(FOR_THE_REST)}" for line in block_lines(diagnostic, Terminal(), limit)[len(heading) :]
     ]
     others = " ".join(line.strip() for line in lines_of_others(diagnostic, Terminal(), limit))
     return "\n\n".join(
-        filter(None, (f"**{title}**", "\n".join(body), _markdown_text(others.removesuffix(_FOR_THE_REST))))
+        filter(None, (f"**{title}**", "\n".join(body), _markdown_text(others.removesuffix(FOR_THE_REST))))
     ).rstrip()
 
 

@@ -60,16 +60,17 @@ class Finding:
             *code_rows(*self.traces),
         ]
         rows = [(heading, limited(lines, MAX_REASONS, MORE_LINES)) for heading, lines in causes]
-        yield from terminal.rows([*rows, *self.fixes(MAX_CHANGES)], COLUMN)
+        yield from terminal.rows([*rows, *self.fixes()], COLUMN)
         if with_steps and first.outage:
             yield from outage_lines(first.outage, terminal.width)
         elif with_steps:
             yield from terminal.with_full_names.rows([("steps", step_lines(first, terminal.width - COLUMN))], COLUMN)
 
-    def fixes(self, limit: int) -> list[tuple[str, list[str]]]:
+    def fixes(self) -> list[tuple[str, list[str]]]:
         """The fixes and what became of them, each under its heading."""
         return [
-            (heading, limited([*_merged_changes(own)], limit, MORE_LINES)) for heading, own in fix_rows(self.traces)
+            (heading, limited([*_merged_changes(own)], MAX_CHANGES, MORE_LINES))
+            for heading, own in fix_rows(self.traces)
         ]
 
     @property

@@ -13,16 +13,15 @@ from clusterproof.checker.render.phrases import reasons
 from clusterproof.checker.reports.conclusion.answers import Answer
 from clusterproof.checker.reports.conclusion.report_data import ReportData
 from clusterproof.checker.reports.diagnostics.change_diffs import with_diffs
-from clusterproof.checker.reports.diagnostics.diagnostic import INDENT, Diagnostic, FlawKey, Level, wrapped
+from clusterproof.checker.reports.diagnostics.diagnostic import INDENT, Diagnostic, FlawKey, Level
 from clusterproof.checker.reports.diagnostics.findings import (
-    MAX_CHANGES,
     MAX_REASONS,
     MORE_LINES,
     Finding,
     findings,
     step_lines,
 )
-from clusterproof.checker.reports.terminal.layout import Terminal
+from clusterproof.checker.reports.terminal.layout import Terminal, wrapped
 from clusterproof.checker.results.cell import COMBINED
 from clusterproof.checker.results.codes import CODES, UNKNOWN_CAUSE
 from clusterproof.checker.results.diff import Diff
@@ -75,7 +74,7 @@ def _of_flaw(finding: Finding, answers: Sequence[Answer], outcome: ReportData) -
     rows = [*_causes(finding, is_explained=bool(code))]
     if len(codes) > 1:
         rows.append(("codes", [", ".join(codes)]))  # --accept needs them all
-    for heading, changes in finding.fixes(MAX_CHANGES):
+    for heading, changes in finding.fixes():
         if heading != FIX:  # a diff without a heading would pass for a fix that works
             rows.append((heading, changes))
             continue

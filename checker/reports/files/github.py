@@ -99,7 +99,7 @@ def summary(report: Report) -> str:
 
 def _cells(alert: Alert) -> Iterator[str]:
     first = alert.first
-    place = markdown(f"{first.file}:{first.line}" if first.file else first.about or first.name)
+    place = markdown(first.place or first.about or first.name)
     address = _address(first)
     yield f"[{place}]({address})" if address else place
     yield markdown(f"{first.cause}: {alert.what_happens}")

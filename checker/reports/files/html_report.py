@@ -108,11 +108,12 @@ def check_document(outcome: ReportData) -> Document:
     stories, untold = _stories([repeated.get(id(each), each) for each in traces], story_of)
     names, has_table, grade = outcome.terminal.names, outcome.has_table, outcome.conclusion.grade
     cards = [_card(finding, stories, outcome.subject) for finding in found]
-    headline, subtitle = _headline(outcome), ""
     if outcome.subject.is_cluster:
         diagnostics, told = check_diagnostics(outcome), [*refutation_diagnostics(outcome)]
         headline, subtitle = first_line(outcome, diagnostics), " ".join(answer_sentences(outcome, has_table=False))
         cards += (_diagnostic_card(each) for each in diagnostics if each not in told)
+    else:
+        headline, subtitle = _headline(outcome), ""
     return Document(
         title=f"clusterproof {outcome.command}: {outcome.subject.title}",
         command=outcome.command_line(),

@@ -61,6 +61,6 @@ def _message(answer: Answer) -> str:
 
 
 def _lines(answer: Answer) -> list[str]:
-    place = f"{answer.file}:{answer.line}: " if answer.file else ""
+    place = f"{answer.place}: " if answer.file else ""
     codes = [f"Code: {', '.join(answer.codes)}"] if answer.codes else []
     return [f"{place}{answer.text}", *codes, *answer.story, *([f"Fix: {answer.change}"] if answer.change else [])]

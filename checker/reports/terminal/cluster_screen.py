@@ -33,7 +33,7 @@ def cluster_screen(outcome: ReportData, diagnostics: Sequence[Diagnostic], chang
     terminal = outcome.terminal
     sections = [
         heading_lines(outcome, diagnostics),
-        *(lines for level in MAX_SHOWN for lines in _sections([e for e in diagnostics if e.level is level], terminal)),
+        *(_section(diagnostics, level, terminal) for level in MAX_SHOWN),
         *([trace_text(each, "", terminal.width).rstrip()] for each in outcome.result.error_traces[:1]),
         changes.splitlines(),
         *shown_runs(outcome),
@@ -88,10 +88,10 @@ def _properties(outcome: ReportData) -> Iterator[str]:
         yield f"{words}: {', '.join([*shown, *laws])}."
 
 
-def _sections(found: Sequence[Diagnostic], terminal: Terminal) -> Iterator[list[str]]:
+def _section(diagnostics: Sequence[Diagnostic], level: Level, terminal: Terminal) -> list[str]:
     """The first diagnostics of one level, and the codes of the others."""
-    found, lines = kinds_first(found, lambda each: each.code), list[str]()
-    limit = MAX_SHOWN[found[0].level] if found else 0
+    found = kinds_first([each for each in diagnostics if each.level is level], lambda each: each.code)
+    limit, lines = MAX_SHOWN[level], list[str]()
     for number, each in enumerate(found[:limit]):
         is_repeated = number and each.details == found[number - 1].details
         block = check_block(evolve(_with_first_step(each), details=() if is_repeated else each.details), terminal)
@@ -101,8 +101,8 @@ def _sections(found: Sequence[Diagnostic], terminal: Terminal) -> Iterator[list[
     if rest := found[limit:]:
         codes = ", ".join(dict.fromkeys(each.code for each in rest))
         codes += f", at {rest[0].place}" if len(rest) == 1 and rest[0].place else ""
-        lines += terminal.paragraph(f"-v shows {counted(len(rest), f'more {rest[0].level.value}')}: {codes}.")
-    yield lines
+        lines += terminal.paragraph(f"-v shows {counted(len(rest), f'more {level.value}')}: {codes}.")
+    return lines
 
 
 def _with_first_step(found: Diagnostic) -> Diagnostic:

@@ -16,6 +16,9 @@ from clusterproof.data_classes import frozen
 
 PLAIN_WIDTH = 100
 MAX_WIDTH = 140
+MIN_WIDTH = 30
+FOR_THE_REST = " (-v)"
+"""It ends a shortened text, except in a comment, which has no such option."""
 
 _COLOURS = {
     "PROVED": "32",
@@ -71,8 +74,7 @@ class Terminal:
 
     def paragraph(self, text: str, indent: str = "") -> list[str]:
         """Sentences with short names, whose further lines are indented."""
-        text = printable(self.names.sentence(text))
-        return wrap(text, max(self.width, 30), subsequent_indent=indent, break_on_hyphens=False, break_long_words=False)
+        return wrapped(self.names.sentence(text), self.width, indent=indent)
 
     def rows(self, parts: Iterable[tuple[str, Iterable[str]]], column: int) -> Iterator[str]:
         """Indented headings, each with its sentences beside it. They get short names, and empty ones are left out."""
@@ -81,6 +83,19 @@ class Terminal:
                 inner = len(line) - len(line.lstrip(" "))  # an indented line keeps its indentation when it is wrapped
                 text = printable(self.names.sentence(line)[inner:])
                 yield from self.row("" if number else heading, text, column + inner, indent=2)
+
+
+def wrapped(text: str, width: int, limit: int | None = None, indent: str = "") -> list[str]:
+    """A text in at most `limit` printable lines. A word stays whole, because it may be a path."""
+    return wrap(
+        printable(text),
+        max(width, MIN_WIDTH),
+        subsequent_indent=indent,
+        break_on_hyphens=False,
+        break_long_words=False,
+        max_lines=limit,
+        placeholder=f" ...{FOR_THE_REST}",
+    )
 
 
 def joined_sections(sections: Iterable[Iterable[str]]) -> str:

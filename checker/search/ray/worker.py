@@ -18,7 +18,7 @@ from typing import Any
 import ray
 
 from clusterproof.checker.search.ray.messages import EVERY_SECONDS
-from clusterproof.checker.search.shared.memory import return_freed
+from clusterproof.checker.search.shared.memory import GC_THRESHOLD, return_freed
 from clusterproof.checker.search.shared.search_options import Progress
 
 PACKAGES = ("clusterproof", "clusterproof.checker", "clusterproof.models", "clusterproof.properties")
@@ -59,7 +59,7 @@ def run(source: str, number: int, search: bytes, board: Any) -> bytes:
     """
     if source != source_hash():
         raise ImportError("a node has another version of clusterproof")
-    gc.set_threshold(1_000_000)  # as in every command
+    gc.set_threshold(GC_THRESHOLD)  # as in every command
     try:
         with _reporting(number, board) as note:
             return pickle.dumps(pickle.loads(search)(note))  # noqa: S301  (from the user's own check)

@@ -70,7 +70,7 @@ class WalkContext:
     undecided: dict[str, None] = field(init=False, factory=dict)
     """The lines of the wide choices because of which a deadlock, a loop or a step of the clock was left out."""
     unended: dict[str, None] = field(init=False, factory=dict)
-    """The liveness properties that were still unmet when a run had to be cut."""
+    """The properties that were still undecided when a run had to be cut."""
     draws: bool = field(init=False, default=False)
     """Whether a walk has met a wide range. States then seldom repeat, so each step runs just one drawn branch."""
     tried_loops: set[Hashable] = field(init=False, factory=set)
