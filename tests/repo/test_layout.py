@@ -48,6 +48,7 @@ ABOUT_CLUSTERS = (
     "checker/cli/earlier_version.py",
     "checker/cli/commands/init.py",
     "checker/cli/commands/listing.py",
+    "checker/reports/conclusion/fixes.py",
     "checker/reports/files/cluster_run.py",
     "checker/reports/starter/",
     "checker/recovery/",

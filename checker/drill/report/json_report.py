@@ -15,6 +15,7 @@ from clusterproof.checker.drill.report.findings import findings_of
 from clusterproof.checker.drill.report.notes import joined, note_json, says, sentences
 from clusterproof.checker.drill.report.story import action_text, caution_of, diagnosis_of, line_text, reason_text
 from clusterproof.checker.drill.result import DrillResult
+from clusterproof.checker.inputs.clusters.edits import edits_json
 from clusterproof.checker.inputs.clusters.facts.dependencies.dependency import Dependency
 from clusterproof.checker.inputs.clusters.values_to_set import values_to_set
 from clusterproof.checker.reports.conclusion.answers import all_findings
@@ -59,7 +60,7 @@ def json_report(result: DrillResult) -> dict[str, Any]:
         "changes": [_fix(each, result) | _edits(each, result) for each in result.fixes],
         # A question has no edits, so that no program applies a fix that may do harm.
         "questions": [{"question": caution_of(each)} | _fix(each, result) for each in result.questions],
-        "missing_pauses": [*map(_pause, result.pauses)],
+        "missing_pauses": [_pause(each, result) for each in result.pauses],
     }
 
 
@@ -114,7 +115,7 @@ def _why(defect: Reason | None) -> str | None:
     return None if defect is None else paragraph(diagnosis_of(defect).happened)
 
 
-def _pause(pause: MissingPause) -> dict[str, Any]:
+def _pause(pause: MissingPause, result: DrillResult) -> dict[str, Any]:
     return {
         "workload": pause.workload,
         "file": pause.source.file,
@@ -124,6 +125,7 @@ def _pause(pause: MissingPause) -> dict[str, Any]:
         "pause_seconds": pause.pause_seconds,
         "what_to_do": pause.what_to_do,
         "patches": list(pause.patches),
+        "edits": edits_json([pause], result.written, result.secret_values),
     }
 
 
@@ -163,7 +165,8 @@ def _dependency(dependency: Dependency) -> dict[str, Any]:
 
 def _edits(fix: ProposedFix, result: DrillResult) -> dict[str, Any]:
     values = values_to_set(fix, result.written) or None
-    return {"values": values, "patches": list(fix.patches), "resources": list(fix.resources)}
+    edits = edits_json([fix], result.written, result.secret_values)
+    return {"values": values, "patches": list(fix.patches), "resources": list(fix.resources), "edits": edits}
 
 
 def _fix(fix: ProposedFix, result: DrillResult) -> dict[str, Any]:

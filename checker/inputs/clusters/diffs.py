@@ -6,13 +6,13 @@ from parsed objects, because the file may be a template, JSON or standard input.
 
 from __future__ import annotations
 
-from collections.abc import Callable, Collection, Iterator, Mapping, Sequence
+from collections.abc import Collection, Iterator, Mapping, Sequence
 from pathlib import Path
 from typing import Any
 
 import attrs
 
-from clusterproof.checker.inputs.clusters.documents import object_of
+from clusterproof.checker.inputs.clusters.documents import changed_fields, object_of
 from clusterproof.checker.inputs.clusters.values_to_set import values_to_set
 from clusterproof.checker.inputs.repository.plain_files import is_check_file
 from clusterproof.checker.results.diff import Diff, DiffLine, Mark
@@ -31,7 +31,7 @@ SECOND_STEP = "Step 2: After step 1 is applied, make this change and apply it."
 
 def diffs_of(fix: Fix, written: Sequence[WrittenObject], secret_values: Collection[str]) -> tuple[Diff, ...]:
     """The edits that make a fix: one of a chart's values if they suffice, and else one for each object or step."""
-    writer = _Writer(SecretValues(set(secret_values)).masked)
+    writer = _Writer(secret_values)
     if fix.first_patch and (old := object_of(fix.first_patch, written)):
         return _two_steps(fix, fix.first_patch, old, writer)
     return _edits(fix, written, writer)
@@ -69,7 +69,7 @@ def quoted_field(written: WrittenObject, field: str, secret_values: Collection[s
     is_there = (place.file, place.line) == (written.source.file, written.line(field)) and not written.made_by
     if node is None or not is_there or isinstance(node, ListNode) or field.startswith("metadata"):
         return ()
-    first, *others = _Writer(SecretValues(set(secret_values)).masked).added({field.rpartition(".")[2]: value_of(node)})
+    first, *others = _Writer(secret_values).added({field.rpartition(".")[2]: value_of(node)})
     number = place.line if place.has_lines else None
     return () if others else (Diff(place=str(place), lines=(DiffLine(Mark.KEPT, first.text, number),)),)
 
@@ -79,10 +79,7 @@ def _diff(patch: Yaml, old: WrittenObject | None, writer: _Writer) -> Diff:
         return Diff(place="", lines=tuple(writer.added(patch)))
     if "$patch" in patch:
         return Diff(place=str(old.source), lines=tuple(writer.fields(old.node, {})))
-    # The patch names its object in full, which is no change even if the file leaves out the namespace.
-    changes = {key: value for key, value in patch.items() if key not in ("apiVersion", "kind")}
-    changes["metadata"] = {key: value for key, value in patch["metadata"].items() if key not in ("name", "namespace")}
-    lines = _without_outer_keys(list(writer.fields(old.node, merged(value_of(old.node), changes))))
+    lines = _without_outer_keys(list(writer.fields(old.node, merged(value_of(old.node), changed_fields(patch)))))
     place, field = old.places_of_change(patch)
     if place != field or not place.has_lines:  # if an overlay or values set the field, the numbers are not of that file
         lines = [attrs.evolve(line, number=None) for line in lines]
@@ -109,8 +106,8 @@ def _indented(lines: Iterator[DiffLine]) -> Iterator[DiffLine]:
 class _Writer:
     """Writes the lines of a diff, without the values of Secrets."""
 
-    def __init__(self, mask: Callable[[str], str]) -> None:
-        self._mask = mask
+    def __init__(self, secret_values: Collection[str]) -> None:
+        self._masked = SecretValues(set(secret_values)).masked_fields
 
     def fields(self, old: MapNode, new: Mapping[str, Any]) -> Iterator[DiffLine]:
         """The changes of a mapping."""
@@ -157,16 +154,6 @@ class _Writer:
         if isinstance(node, MapNode) and "name" in node.entries:
             return f"{{name: {self._summary(node.entries['name'].node)}, ...}}"
         return f"{text[0]}...{text[-1]}"
-
-    def _masked(self, value: Any, key: str = "") -> Any:
-        """Names and labels stay, as in every report. A Secret often holds the name of its application."""
-        if key in ("name", "namespace", "labels", "matchLabels"):
-            return value
-        if isinstance(value, Mapping):
-            return {name: self._masked(each, name) for name, each in value.items()}
-        if isinstance(value, list | tuple):
-            return [self._masked(each) for each in value]
-        return self._mask(value) if isinstance(value, str) else value
 
 
 def _shared_key(old: MapNode, new: Any) -> str:

@@ -76,6 +76,13 @@ def key_of(patch: Yaml) -> Key:
     return _key(patch["apiVersion"].rpartition("/")[0], patch["kind"], metadata.get("namespace", ""), metadata["name"])
 
 
+def changed_fields(patch: Yaml) -> Yaml:
+    """A patch without the fields that name its object. They are no change, even if the file has no namespace."""
+    fields = {key: value for key, value in patch.items() if key not in ("apiVersion", "kind", "metadata")}
+    metadata = {key: value for key, value in patch["metadata"].items() if key not in ("name", "namespace")}
+    return {**fields, "metadata": metadata} if metadata else fields
+
+
 def object_of(patch: Yaml, written: Iterable[WrittenObject]) -> WrittenObject | None:
     """The first of some objects that a patch is for."""
     wanted = key_of(patch)

@@ -4,7 +4,7 @@ from collections.abc import Iterator, Mapping, Sequence
 from functools import reduce
 from typing import Any
 
-from clusterproof.checker.inputs.clusters.documents import object_of
+from clusterproof.checker.inputs.clusters.documents import changed_fields, object_of
 from clusterproof.checker.inputs.repository.helm_values import merged_values
 from clusterproof.models.kubernetes.api.setters import FieldPath, Setters
 from clusterproof.models.kubernetes.api.written import WrittenObject
@@ -20,9 +20,7 @@ def values_to_set(fix: Fix, written: Sequence[WrittenObject]) -> Values:
     found: list[Values | None] = [None] * len(fix.resources)
     for patch in fix.patches:
         old = object_of(patch, written)
-        changes = {key: each for key, each in patch.items() if key not in ("apiVersion", "kind", "metadata")}
-        changes |= {"metadata": {k: v for k, v in patch["metadata"].items() if k not in ("name", "namespace")}}
-        found += _values(changes, value_of(old.node), (), old.setters) if old else [None]
+        found += _values(changed_fields(patch), value_of(old.node), (), old.setters) if old else [None]
     return {} if None in found else reduce(merged_values, found, Values())
 
 

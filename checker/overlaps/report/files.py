@@ -9,6 +9,7 @@ from typing import Any
 import attrs
 
 from clusterproof.checker.drill.model.outcome import FOREVER
+from clusterproof.checker.inputs.clusters.edits import edits_json
 from clusterproof.checker.inputs.targets.shared_traces import with_relative_paths
 from clusterproof.checker.overlaps.pairs import SHOWN_AS
 from clusterproof.checker.overlaps.report import words
@@ -16,6 +17,8 @@ from clusterproof.checker.overlaps.result import Finding
 from clusterproof.checker.overlaps.run import OverlapResult
 from clusterproof.checker.reports.files.evidence_files import Evidence, write_evidence
 from clusterproof.checker.results.trace import Trace
+from clusterproof.models.kubernetes.api import Manifests
+from clusterproof.models.kubernetes.explain.catalogue.fix import caution_for
 
 _RACE = "A race: each event alone is harmless, and both together do harm only in some orders of the steps."
 
@@ -43,7 +46,7 @@ def overlaps_json(result: OverlapResult) -> dict[str, Any]:
     found = result.applications
     return {
         "seed": result.effort.seed,
-        "findings": [*map(_finding, result.findings)],
+        "findings": [_finding(each, result.plan.facts.manifests) for each in result.findings],
         "races": [_harm(harm) for each in found for harm in each.races],
         "few_pods": [_harm(harm) for each in found for harm in each.needing_pods],
         "not_tried": [_harm(harm) for each in found for harm in each.untried],
@@ -60,7 +63,8 @@ def _seconds(seconds: float) -> int | None:
     return None if seconds == FOREVER else int(seconds)
 
 
-def _finding(finding: Finding) -> dict[str, Any]:
+def _finding(finding: Finding, manifests: Manifests) -> dict[str, Any]:
+    fixes = [finding.fix.fix] if finding.fix and finding.fix.fix else []
     windows = [
         {
             "events": [SHOWN_AS[event] for event in each.order],
@@ -78,5 +82,7 @@ def _finding(finding: Finding) -> dict[str, Any]:
         "windows": windows,
         "cause": finding.fix.cause if finding.fix else None,
         "fix": words.fix_text(finding.fix),
+        "caution": caution_for(fixes) or None,
+        "edits": edits_json(fixes, manifests.written, manifests.secret_values),
         "proofs": proofs,
     }

@@ -11,6 +11,7 @@ from clusterproof.suggested_changes import SuggestedChange
 
 if TYPE_CHECKING:
     from clusterproof.models.kubernetes.api import Manifests
+    from clusterproof.models.kubernetes.api.written import WrittenObject
 
 
 def with_diffs(line: str, applied: Sequence[Manifests]) -> tuple[str, list[Diff]]:
@@ -20,12 +21,17 @@ def with_diffs(line: str, applied: Sequence[Manifests]) -> tuple[str, list[Diff]
         return line, []
     from clusterproof.checker.inputs.clusters.diffs import diffs_of
 
-    written = [each for manifests in reversed(applied) for each in manifests.written]  # trials patch the last version
-    secret_values = {value for manifests in applied for value in manifests.secret_values}
+    written, secret_values = objects_and_secrets(applied)
     diffs = [diff for fix in change.fixes for diff in diffs_of(fix, written, secret_values)]
     if not diffs:
         return line, []
     return SuggestedChange(change.summary, object_name=change.object_name), diffs
+
+
+def objects_and_secrets(applied: Sequence[Manifests]) -> tuple[list[WrittenObject], set[str]]:
+    """The objects that fixes edit, and the values to hide. The last version comes first, because trials patch it."""
+    written = [each for manifests in reversed(applied) for each in manifests.written]
+    return written, {value for manifests in applied for value in manifests.secret_values}
 
 
 def snippet_of(diff: Diff) -> Snippet:

@@ -5,7 +5,7 @@ from __future__ import annotations
 import base64
 import json
 import re
-from collections.abc import Iterable, Sequence
+from collections.abc import Iterable, Mapping, Sequence
 from contextlib import suppress
 from typing import Any, cast
 
@@ -104,6 +104,16 @@ class SecretValues:
             start = next((n for n in starts if any(each.startswith(text[n:end]) for each in self.values)), None)
             text = text if start is None else text[:start] + MASK + text[end:]
         return text
+
+    def masked_fields(self, value: Any, key: str = "") -> Any:
+        """A part of an object for a report. Names and labels stay: a Secret often holds the name of its application."""
+        if key in ("name", "namespace", "labels", "matchLabels"):
+            return value
+        if isinstance(value, Mapping):
+            return {name: self.masked_fields(each, name) for name, each in value.items()}
+        if isinstance(value, list | tuple):
+            return [self.masked_fields(each) for each in value]
+        return self.masked(value) if isinstance(value, str) else value
 
     def masked_error(self, error: ManifestError) -> ManifestError:
         """An error without the values."""
