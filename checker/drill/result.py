@@ -13,6 +13,7 @@ from clusterproof.checker.drill.model.proposals import Effect, MissingPause, Pro
 from clusterproof.checker.drill.plan.coverage import Coverage
 from clusterproof.checker.inputs.clusters.events.catalogue import Event
 from clusterproof.checker.inputs.clusters.facts.dependencies.dependency import Dependency
+from clusterproof.checker.inputs.clusters.values_to_set import places_of_fix
 from clusterproof.checker.inputs.targets.request import Request
 from clusterproof.checker.mistakes.notes import Note
 from clusterproof.checker.reports.conclusion.answers import Answer, findings
@@ -156,10 +157,10 @@ class DrillResult:
 
     def places(self, workload: str, fix: ProposedFix | None = None) -> tuple[Source, Source]:
         """The place to edit and the place of the first field that a fix changes, or else that of the workload."""
-        for patch in fix.patches if fix else ():
-            name = Ref(patch["kind"], patch["metadata"]["name"], patch["metadata"].get("namespace", "default"))
-            if written := self.objects.get(str(name)):
-                return written.places_of_change(patch)
+        heads = ((each["kind"], each["metadata"]) for each in (fix.patches if fix else ()))
+        names = (str(Ref(kind, each["name"], each.get("namespace", "default"))) for kind, each in heads)
+        if fix and (places := places_of_fix(fix, [self.objects[name] for name in names if name in self.objects])):
+            return places
         written = self.objects.get(workload)
         found = written.source if written else self.sources[workload]
         return found, found

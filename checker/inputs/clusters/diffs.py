@@ -81,7 +81,9 @@ def _diff(patch: Yaml, old: WrittenObject | None, writer: _Writer) -> Diff:
         return Diff(place=str(old.source), lines=tuple(writer.fields(old.node, {})))
     lines = _without_outer_keys(list(writer.fields(old.node, merged(value_of(old.node), changed_fields(patch)))))
     place, field = old.places_of_change(patch)
-    if place != field or not place.has_lines:  # if an overlay or values set the field, the numbers are not of that file
+    if place.key:  # these lines are of the manifest, and the chart may read no such values
+        place = field
+    if place != field or not place.has_lines:  # if an overlay sets the field, the numbers are not of that file
         lines = [attrs.evolve(line, number=None) for line in lines]
     elif lines and lines[0].number:
         place = attrs.evolve(place, line=lines[0].number)

@@ -6,6 +6,7 @@ from typing import Any
 
 from clusterproof.checker.inputs.clusters.documents import changed_fields, object_of
 from clusterproof.checker.inputs.repository.helm_values import merged_values
+from clusterproof.models.kubernetes.api import Source
 from clusterproof.models.kubernetes.api.setters import FieldPath, Setters
 from clusterproof.models.kubernetes.api.written import WrittenObject
 from clusterproof.models.kubernetes.explain.catalogue.fix import Fix
@@ -22,6 +23,15 @@ def values_to_set(fix: Fix, written: Sequence[WrittenObject]) -> Values:
         old = object_of(patch, written)
         found += _values(changed_fields(patch), value_of(old.node), (), old.setters) if old else [None]
     return {} if None in found else reduce(merged_values, found, Values())
+
+
+def places_of_fix(fix: Fix, written: Sequence[WrittenObject]) -> tuple[Source, Source] | None:
+    """The `places_of_change` of the first patch. The line to edit is among values only if these make the whole fix."""
+    for patch in fix.patches:
+        if old := object_of(patch, written):
+            place, field = old.places_of_change(patch)
+            return field if place.key and not values_to_set(fix, written) else place, field
+    return None
 
 
 def _values(patch: Any, old: Any, path: FieldPath, setters: Setters) -> Iterator[Values | None]:

@@ -6,7 +6,7 @@ from collections.abc import Iterator
 
 import attrs
 
-from clusterproof.checker.inputs.clusters.documents import object_of
+from clusterproof.checker.inputs.clusters.values_to_set import places_of_fix
 from clusterproof.checker.overlaps.report import words
 from clusterproof.checker.overlaps.result import ApplicationResult, Finding
 from clusterproof.checker.overlaps.run import OverlapPlan, OverlapResult
@@ -59,9 +59,8 @@ def finding_answers(finding: Finding, plan: OverlapPlan) -> Iterator[Answer]:
 
 def _source(finding: Finding, plan: OverlapPlan) -> Source:
     """The field that the fix changes, or else the workload."""
-    for patch in finding.fix.fix.patches if finding.fix and finding.fix.fix else ():
-        if written := object_of(patch, plan.facts.manifests.written):
-            return written.places_of_change(patch)[0]
+    if finding.fix and finding.fix.fix and (places := places_of_fix(finding.fix.fix, plan.facts.manifests.written)):
+        return places[0]
     names = plan.subjects[finding.subjects[0]].workloads
     return next(each.source for each in plan.facts.workloads if full_name(each) in names)
 
