@@ -11,6 +11,7 @@ from attrs import Factory
 
 from clusterproof.checker import work_clock
 from clusterproof.checker.answering.checking import check_subject
+from clusterproof.checker.answering.updating import Updates
 from clusterproof.checker.check.complete import with_audit
 from clusterproof.checker.inputs.targets.subject import Subject
 from clusterproof.checker.interrupts import immediate_interrupts, was_interrupted
@@ -22,7 +23,7 @@ from clusterproof.checker.results.trace import Trace
 from clusterproof.checker.results.trial import Effect, Trial
 from clusterproof.checker.results.verdict import Verdict
 from clusterproof.checker.running.errors import message_and_code
-from clusterproof.checker.running.fix_trials import MAX_CHECKS, NotTried, by_key, patches_of, trial_of
+from clusterproof.checker.running.fix_trials import MAX_CHECKS, NotTried, TriedUpdate, by_key, patches_of, trial_of
 from clusterproof.checker.running.one_check import OneCheck, with_time_left
 from clusterproof.checker.running.preparation import preparation_for
 from clusterproof.data_classes import define
@@ -49,19 +50,28 @@ class Trials:
     results: dict[tuple[frozenset[str], frozenset[CellKey]], CheckResult] = Factory(dict)
     """The result for each set of changes, and for the cells that they were tried on; none stands for all."""
     is_interrupted: bool = False
+    _updates: Updates = attrs.field(init=False)
+
+    def __attrs_post_init__(self) -> None:
+        self._updates = Updates(self.subject, self.progress.started + (self.subject.max_seconds or math.inf))
 
     def of(self, traces: Sequence[Trace]) -> Trial:
         """Try the fixes of a finding."""
         from clusterproof.models.kubernetes.explain.catalogue.more_nodes import added_nodes  # loads the model
 
         cells = _cells_for_nodes(self.first, traces) if added_nodes(patches_of(traces)) else frozenset[CellKey]()
-        trial = trial_of(traces, self.first, partial(self._checked, cells))
+        trial = trial_of(traces, self.first, partial(self._checked, cells), self._updated)
         result = self.results.get((frozenset(trial.changes), cells))
         if result and cells and trial.effect is Effect.PROVED:
-            return attrs.evolve(trial, reason=_reservations(self.first, result))
+            return attrs.evolve(trial, reason=f"{trial.reason} {_reservations(self.first, result)}".strip())
         if result and trial.effect is Effect.UNDECIDED and self._own_bound() and StoppedBy.STATES in _stops(result):
             return attrs.evolve(trial, reason=f"{trial.reason.removesuffix('.')}. Use --try-fixes on to search further")
         return trial
+
+    def _updated(self, changes: Sequence[SuggestedChange]) -> TriedUpdate:
+        if frozenset(changes) not in self._updates.known and (why := self._obstacle()):
+            raise NotTried(why)
+        return self._updates.of(changes)
 
     def _checked(self, cells: frozenset[CellKey], changes: Sequence[SuggestedChange]) -> CheckResult:
         key = frozenset(changes), cells

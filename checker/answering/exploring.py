@@ -12,6 +12,7 @@ import attrs
 from clusterproof.checker import work_clock
 from clusterproof.checker.answering.choice import procedure_for
 from clusterproof.checker.answering.preparing import prepare_for_walks, prepared
+from clusterproof.checker.answering.updating import Updates
 from clusterproof.checker.explore import ScopeChoice
 from clusterproof.checker.explore.profiles import profile_named
 from clusterproof.checker.inputs.targets.ranges import differing
@@ -99,6 +100,7 @@ def explore_subject(
     search = attrs.evolve(search, progress=progress.walks)
     now = work_clock.now()
     seconds = max(progress.started + search.seconds - now, search.seconds * MIN_SHARE)
-    phases = Phases(subject, search, expected or ExpectedFindings(earlier={}), progress, now, seconds, tries_fixes)
+    update = Updates(subject, now + seconds).of if tries_fixes else None
+    phases = Phases(subject, search, expected or ExpectedFindings(earlier={}), progress, now, seconds, update)
     result = procedure_for(subject.request).explored(phases, scopes)
     return with_whole_bound(attrs.evolve(result, seconds=work_clock.now() - now), search.seconds)

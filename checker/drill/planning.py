@@ -91,6 +91,13 @@ def drilled_names(request: Request) -> set[str]:
     return {each.metadata.name for each in (*manifests.services, *workloads_of(manifests))}
 
 
+def plan_for_check(request: Request, inputs: Inputs) -> DrillPlan:
+    """The drill for the inputs of a check, on exactly their nodes."""
+    inputs = running_cluster(inputs, PoolSettings.of(request), request.dumps_read_by).selected()
+    first = with_fixed_outsiders(as_drilled(inputs.applied[0]))
+    return _plan_with_real_pods(attrs.evolve(request, drill=None), attrs.evolve(inputs, applied=(first,)))
+
+
 def _plan_with_real_pods(request: Request, inputs: Inputs) -> DrillPlan:
     request = attrs.evolve(request, namespace=request.namespace or inputs.applied[0].status.inventory.namespace)
     running = with_injections(with_a_row_for_each_owner(inputs.applied[0], request.namespace))

@@ -10,6 +10,7 @@ from clusterproof.checker.drill.fixes.causes import cause_of
 from clusterproof.checker.drill.fixes.patching import patched
 from clusterproof.checker.drill.fixes.rules import FIX_RULES, Reach
 from clusterproof.checker.drill.fixes.search import effects_between, is_worse
+from clusterproof.checker.drill.fixes.updates import completed, update_in
 from clusterproof.checker.drill.model.outcome import ServiceResult
 from clusterproof.checker.drill.outcomes.cluster_drill import Drill
 from clusterproof.checker.drill.outcomes.player import Player
@@ -53,6 +54,7 @@ def candidates(sweep: Sweep, harms: Sequence[Harm]) -> Iterator[TriedFix]:
             continue
         for rule in rules:
             fix = rule.fix_for(application, name)
+            fix = fix and completed(fix, application, name, update_in(cluster, application))
             if fix and (fixed := patched(application, name, fix)):
                 yield TriedFix(
                     workload=name,

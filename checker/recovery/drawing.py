@@ -46,7 +46,7 @@ from clusterproof.checker.results.trace import Trace
 from clusterproof.checker.results.trial import Trial
 from clusterproof.checker.results.verdict import Verdict
 from clusterproof.checker.running.errors import message_and_code
-from clusterproof.checker.running.fix_trials import NotTried, trial_of
+from clusterproof.checker.running.fix_trials import NotTried, TryUpdate, trial_of
 from clusterproof.checker.running.joined_groups import in_requested_order
 from clusterproof.checker.running.joined_properties import joined
 from clusterproof.checker.running.joined_searches import joined_searches
@@ -234,6 +234,7 @@ class ScenarioTrials:
     subject: Subject
     search: OneSearch
     progress: ProgressLine
+    update: TryUpdate
     until: float
     """The end of all trials, by `work_clock.now`."""
 
@@ -241,7 +242,7 @@ class ScenarioTrials:
         """Try the fixes of a finding."""
         first = attrs.evolve(self.first, properties=tuple(one for one in self.first.properties if one.traces))
         draws = any(each.summary or PLACEMENT in each.run["request"]["settings"] for each in traces)
-        return trial_of(traces, first, partial(self._explored, draws=draws))
+        return trial_of(traces, first, partial(self._explored, draws=draws), self.update)
 
     def _explored(self, changes: Sequence[SuggestedChange], *, draws: bool) -> CheckResult:
         """The failing example comes first if there is a database, and then at least as many as it took to find it."""

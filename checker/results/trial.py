@@ -17,6 +17,8 @@ class Effect(Enum):
     REFUTED = "still refuted"
     HARM = "harm"
     """They refute a property that was not refuted before."""
+    HANGS = "update hangs"
+    """Nothing speaks against them in a new installation, but the running pods cannot be updated."""
     UNDECIDED = "not decided"
     NOT_TRIED = "not tried"
 
@@ -50,4 +52,4 @@ class Trial:
     @property
     def has_failed(self) -> bool:
         """Whether the changes are known to be no cure."""
-        return self.effect in (Effect.REFUTED, Effect.HARM)
+        return self.effect in (Effect.REFUTED, Effect.HARM, Effect.HANGS)

@@ -23,6 +23,7 @@ from clusterproof.checker.results.trace import Trace
 from clusterproof.checker.results.trial import Effect, RefutedCell, Trial
 from clusterproof.checker.results.verdict import Verdict
 from clusterproof.checker.running.trial_cells import in_own_cells, in_passed_cells
+from clusterproof.data_classes import frozen
 from clusterproof.suggested_changes import SuggestedChange
 from clusterproof.wording import series
 
@@ -65,12 +66,33 @@ class NotTried(Exception):
     """The reason why some changes cannot be tried."""
 
 
+@frozen(kw_only=True)
+class TriedUpdate:
+    """What happens when changes are applied over the running pods."""
+
+    changes: tuple[SuggestedChange, ...]
+    """With the further fixes that the update needs."""
+    hang: str = ""
+    """Why it does not end all the same; empty if it ends."""
+    unknown: str = ""
+    """Why it could not be simulated; empty if it could."""
+    unfinished: tuple[str, ...] = ()
+    """The workloads that keep old pods, because of their strategy or because they lacked pods before."""
+
+
+TryUpdate = Callable[[Sequence[SuggestedChange]], TriedUpdate]
+
+
 def trial_of(
-    traces: Sequence[Trace], first: CheckResult, search: Callable[[Sequence[SuggestedChange]], CheckResult]
+    traces: Sequence[Trace],
+    first: CheckResult,
+    search: Callable[[Sequence[SuggestedChange]], CheckResult],
+    update: TryUpdate,
 ) -> Trial:
     """Try the fixes of a finding, and add further ones for as long as that leaves a counterexample.
 
     search: returns the result for the changed manifests, or raises NotTried.
+    update: plays their update, or raises NotTried. It comes first, so that the search covers the fixes that it adds.
     """
     from clusterproof.models.kubernetes.explain.catalogue.more_nodes import added_nodes
     from clusterproof.models.kubernetes.explain.diagnosis.combining import combined
@@ -83,21 +105,41 @@ def trial_of(
     changes, trial = combined([], patches_of(traces)), None
     for _ in range(MAX_CHECKS):
         try:
-            result = search(changes)
+            updated = update(changes)
+            result = search(updated.changes)
         except NotTried as why:
             # That fewer nodes are too few says nothing against these. After Ctrl-C, this round might have passed.
             if trial and not added_nodes(changes) and not was_interrupted():
                 return trial
             return Trial(effect=Effect.NOT_TRIED, changes=tuple(changes), untried=_sentences(traces), reason=str(why))
-        trial, left = _judged(first, result, wanted, changes)
+        trial, left = _judged(first, result, wanted, updated.changes)
         trial = attrs.evolve(trial, untried=_sentences([*traces, *left]))
         further = combined(changes, patches_of(left))
+        costs_an_outage = any(fix.costs_an_outage for each in updated.changes for fix in each.fixes)
+        if further == changes and trial.effect is Effect.HARM and costs_an_outage:
+            trial = _with_accepted_outage(trial, first, result, wanted)
+        trial = _with_update(trial, updated)
         if further == changes:
-            if trial.effect is Effect.HARM and any(fix.costs_an_outage for each in changes for fix in each.fixes):
-                return _with_accepted_outage(trial, first, result, wanted)
             break
         changes = further
     assert trial is not None
+    return trial
+
+
+def _with_update(trial: Trial, update: TriedUpdate) -> Trial:
+    """A trial of a new installation, with what the update has shown."""
+    if trial.has_failed:
+        return trial
+    if update.hang:
+        return Trial(effect=Effect.HANGS, changes=trial.changes, untried=trial.untried, reason=update.hang)
+    if trial.effect is Effect.UNDECIDED:
+        return trial
+    if update.unknown:
+        reason = f"it holds in a new installation, but the update of running pods was not simulated ({update.unknown})"
+        return attrs.evolve(trial, effect=Effect.UNDECIDED, reason=reason)
+    if update.unfinished:
+        by_hand = f"The update leaves old pods of {series(update.unfinished)}, which you have to replace yourself."
+        return attrs.evolve(trial, reason=f"{trial.reason} {by_hand}".lstrip())
     return trial
 
 

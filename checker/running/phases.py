@@ -30,7 +30,7 @@ from clusterproof.checker.results.stop_reason import (
 )
 from clusterproof.checker.results.verdict import Verdict
 from clusterproof.checker.running.confirming import with_confirmation
-from clusterproof.checker.running.fix_trials import AnyTrials, with_trials
+from clusterproof.checker.running.fix_trials import AnyTrials, TryUpdate, with_trials
 from clusterproof.checker.running.joined_groups import in_requested_order
 from clusterproof.checker.running.joined_properties import joined
 from clusterproof.checker.running.joined_searches import is_late, joined_searches
@@ -66,7 +66,8 @@ class Phases:
     progress: ProgressLine
     started: float
     seconds: float
-    tries_fixes: bool
+    update: TryUpdate | None
+    """None if no fixes are tried."""
     _cut: StopReason | None = field(init=False, default=None)
     """Why no further walks may begin."""
 
@@ -150,7 +151,14 @@ class Phases:
     ) -> CheckResult:
         """The result with trials of its fixes."""
         is_interrupted = StoppedBy.USER in {stopped_by(each.cut) for each in result.explorations}
-        if is_interrupted or not (result.traces and self.tries_fixes):
+        if is_interrupted or not (result.traces and self.update):
             return result
-        trials = kind(first=result, subject=self.subject, search=self.search, progress=self.progress, until=until)
+        trials = kind(
+            first=result,
+            subject=self.subject,
+            search=self.search,
+            progress=self.progress,
+            update=self.update,
+            until=until,
+        )
         return with_trials(trials, self.expected)

@@ -16,7 +16,7 @@ from clusterproof.checker.results.stop_reason import StoppedBy, stopped_by
 from clusterproof.checker.results.trace import Trace
 from clusterproof.checker.results.trial import Effect, Trial
 from clusterproof.checker.running.errors import message_and_code
-from clusterproof.checker.running.fix_trials import NotTried, trial_of
+from clusterproof.checker.running.fix_trials import NotTried, TryUpdate, trial_of
 from clusterproof.checker.running.joined_searches import joined_searches
 from clusterproof.checker.running.one_search import OneSearch
 from clusterproof.checker.running.preparation import preparation_for
@@ -38,6 +38,7 @@ class RandomTrials:
     subject: Subject
     search: OneSearch
     progress: ProgressLine
+    update: TryUpdate
     until: float
     """The end of all trials, by `work_clock.now`."""
 
@@ -47,7 +48,8 @@ class RandomTrials:
 
         def trial_after(*results: CheckResult) -> Trial:
             broken = tuple(one for each in results for one in each.properties if _is_broken_by_events_of(one, traces))
-            return trial_of(traces, attrs.evolve(self.first, properties=broken), lambda changes: search(tuple(changes)))
+            first = attrs.evolve(self.first, properties=broken)
+            return trial_of(traces, first, lambda changes: search(tuple(changes)), self.update)
 
         trial = trial_after(self.first)
         if trial.effect is not Effect.HARM:

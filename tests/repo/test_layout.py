@@ -44,6 +44,7 @@ ABOUT_CLUSTERS = (
     "checker/inputs/targets/check_file_sources.py",
     "checker/inputs/targets/python_arguments.py",
     "checker/inputs/targets/reading_sources.py",
+    "checker/answering/update_trials.py",
     "checker/cli/clusters/",
     "checker/cli/earlier_version.py",
     "checker/cli/commands/init.py",

@@ -10,7 +10,7 @@ from clusterproof.checker.drill.model.story import Reason, Why
 from clusterproof.checker.drill.run import DrillPlan
 from clusterproof.checker.drill.simulate.cluster import DrilledCluster
 from clusterproof.checker.inputs.clusters.events.catalogue import CHANGE
-from clusterproof.checker.inputs.clusters.events.script import Transition, Wave
+from clusterproof.checker.inputs.clusters.events.script import UPDATED_KINDS, Transition, Wave
 from clusterproof.checker.inputs.clusters.facts.hooks import recreated_by
 from clusterproof.checker.inputs.clusters.selecting import selects
 from clusterproof.checker.mistakes.changes.appliers import Delivery
@@ -24,9 +24,6 @@ from clusterproof.models.kubernetes.manifests.backends import address_of
 from clusterproof.models.kubernetes.manifests.resources import ref_to
 from clusterproof.models.kubernetes.manifests.routes import routes
 from clusterproof.models.kubernetes.setup.workloads import Workload, full_name, template_of, workloads_of
-
-_PLAYED = ("Deployment", "StatefulSet", "DaemonSet")
-"""The other workloads replace no pod by themselves, or in a way that is not modelled."""
 
 
 def held_back(change: Change, refused: Collection[Ref]) -> set[Ref]:
@@ -54,7 +51,7 @@ def manifests_to_play(change: Change, held: Collection[Ref]) -> api.Manifests:
     replaced = {
         Ref.to(old)
         for old in workloads_of(change.before)
-        if Ref.to(old) in gone and Ref.to(old).kind in _PLAYED
+        if Ref.to(old) in gone and Ref.to(old).kind in UPDATED_KINDS
         for service in manifests.services
         if selects(service, old) and any(selects(service, each) for each in staying)
     }
@@ -82,7 +79,7 @@ def _switched_later(change: Change, workloads: Sequence[Workload]) -> Iterator[R
 
 def with_transition(plan: DrillPlan, old: DrillPlan, change: Change, held: Collection[Ref]) -> DrilledCluster:
     """The cluster of the plan for `manifests_to_play`, made to begin with the old version."""
-    workloads = {Ref.to(each): each for each in plan.cluster.site.workloads if Ref.to(each).kind in _PLAYED}
+    workloads = {Ref.to(each): each for each in plan.cluster.site.workloads if Ref.to(each).kind in UPDATED_KINDS}
     running = {full_name(each): each for each in workloads_of(old.cluster.manifests)}
     touched = [ref for ref in workloads if ref in (*change.added, *change.replaced) or change.changes(ref, "spec")]
     applied = [ref for ref in touched if ref not in held and not change.new.objects[ref].written.made_by]
@@ -136,7 +133,7 @@ def dead_services(change: Change, played: api.Manifests, answered: Iterable[Serv
     for row in (row for row in answered if row.name in services and not change.uncompared):
         service = services[row.name]
         new = [ref for ref in change.added if ref.namespace == service.metadata.namespace]
-        is_wanted = not staying.isdisjoint(row.workloads) or any(ref.kind in _PLAYED for ref in new)
+        is_wanted = not staying.isdisjoint(row.workloads) or any(ref.kind in UPDATED_KINDS for ref in new)
         is_wanted |= Ref.to(service) in routed and any(Ref.named(each) in change.deleted for each in row.workloads)
         is_selecting = service.selector and service.type != "ExternalName" and not selects_a_leader(service.selector)
         may_be_made = any(map(change.new.may_make_objects, new)) or any(

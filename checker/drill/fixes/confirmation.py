@@ -10,6 +10,7 @@ from clusterproof.checker.drill.fixes.patching import patched
 from clusterproof.checker.drill.fixes.rules import RULES_BY_NAME, Reach
 from clusterproof.checker.drill.fixes.search import effects_between, helps, is_worse, loses_answer
 from clusterproof.checker.drill.fixes.trials import ApplicationFixes
+from clusterproof.checker.drill.fixes.updates import completed, update_in
 from clusterproof.checker.drill.model.outcome import Grade, ServiceResult
 from clusterproof.checker.drill.model.proposals import Effect, ProposedFix
 from clusterproof.checker.drill.model.story import EVENT, Reason, Why
@@ -46,7 +47,8 @@ def with_memory_requests(
 
     def requests(one: ApplicationFixes) -> Iterator[ProposedFix]:
         for name in sorted(evicted.intersection(map(full_name, one.application.workloads))):
-            if fix := rule.fix_for(one.application, name):
+            fix = rule.fix_for(one.application, name)
+            if fix := fix and completed(fix, one.application, name, update_in(cluster, one.application)):
                 yield ProposedFix.of(fix, rule.name, name, cause_of(fix, name, one.application, one.application), ())
 
     tried = [attrs.evolve(one, fixes=tuple(requests(one))) for one in results]

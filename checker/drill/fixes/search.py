@@ -9,6 +9,7 @@ from attrs import Factory
 from clusterproof.checker.drill.fixes.causes import cause_of
 from clusterproof.checker.drill.fixes.patching import patched
 from clusterproof.checker.drill.fixes.rules import FIX_RULES, FixRule
+from clusterproof.checker.drill.fixes.updates import Update, completed
 from clusterproof.checker.drill.model.outcome import FOREVER, Grade, Outcome, ServiceResult
 from clusterproof.checker.drill.model.proposals import Effect, ProposedFix
 from clusterproof.checker.inputs.clusters.events.catalogue import EVENTS, Event
@@ -26,7 +27,12 @@ MUCH_SHORTER = 0.5
 
 
 def find_fixes(
-    application: Application, rows: Rows, drill: Try, wanted: Container[str], locked: Container[str] = ()
+    application: Application,
+    rows: Rows,
+    drill: Try,
+    update: Update,
+    wanted: Container[str],
+    locked: Container[str] = (),
 ) -> tuple[list[ProposedFix], Rows]:
     """Return the fixes that end or clearly shorten outages and make nothing worse, and the rows with all of them.
 
@@ -35,10 +41,11 @@ def find_fixes(
 
     rows: the rows without fixes.
     drill: a function that drills a fixed application.
+    update: a function that plays the update to it.
     wanted: the workloads that may get fixes.
     locked: those of which one pod at a time is ready.
     """
-    search = _Search(application, application, rows, drill, locked)
+    search = _Search(application, application, rows, drill, update, locked)
     for only_ends in (True, False):
         for rule in FIX_RULES:
             for workload in (name for name in map(full_name, application.workloads) if name in wanted):
@@ -54,6 +61,7 @@ class _Search:
     application: Application
     rows: Rows
     drill: Try
+    update: Update
     locked: Container[str]
     found: list[ProposedFix] = Factory(list)
     _rejected: set[object] = Factory(set)
@@ -76,6 +84,15 @@ class _Search:
         helping = [each for each in effects_between(self.rows, tried) if helps(each)]
         if only_ends and helping and not any(helps(each, only_ends=True) for each in helping):
             return  # it is for the second pass
+        if helping or is_repeated:
+            whole = completed(fix, self.application, workload, self.update)
+            if whole is not fix:
+                if only_ends and _has_stuck_rollout(workload, self.rows):
+                    return  # by the second pass, the fix for all rollouts may have been found
+                if not (whole and (fixed := patched(self.application, workload, whole))):
+                    self._rejected.add(key)
+                    return
+                fix, tried = whole, self.drill(fixed, events)
         result = _evaluate(rule, fix, self.rows, tried, partial(self.drill, fixed), is_repeated=is_repeated)
         if result is None or _repeats_question(fix, result[0], self.found):
             self._rejected.add(key)
@@ -96,6 +113,11 @@ class _Search:
 def is_harm(outcome: Outcome) -> bool:
     """Whether a fix is wanted for an outcome."""
     return outcome.is_outage or outcome.lacks_pods or outcome.partly_seconds == FOREVER
+
+
+def _has_stuck_rollout(workload: str, rows: Rows) -> bool:
+    outcomes = (row.outcomes.get("rollout") for row in rows if workload in row.workloads)
+    return any(each and each.stuck for each in outcomes)
 
 
 def _keeps_old_pods(events: Sequence[Event]) -> bool:

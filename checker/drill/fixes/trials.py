@@ -13,6 +13,7 @@ import attrs
 
 from clusterproof.checker.drill.fixes.patching import patched
 from clusterproof.checker.drill.fixes.search import Rows, find_fixes, is_harm
+from clusterproof.checker.drill.fixes.updates import Hang, hangs_of, update_ends, written_templates
 from clusterproof.checker.drill.model.outcome import FOREVER, Grade, Outcome, Placement, ServiceResult, Source
 from clusterproof.checker.drill.model.proposals import ProposedFix
 from clusterproof.checker.drill.model.story import Why
@@ -30,6 +31,7 @@ from clusterproof.checker.inputs.clusters.facts.applications import Application,
 from clusterproof.checker.search.simulator import LimitError
 from clusterproof.data_classes import frozen
 from clusterproof.models.kubernetes import api
+from clusterproof.models.kubernetes.explain.catalogue.spread import VOLUMES_APART
 from clusterproof.models.kubernetes.setup.workloads import full_name, replicas_of
 
 SMALL_CLUSTER = 12
@@ -143,7 +145,11 @@ class _Search:
         baselines = {part: small.rows(part.application, events) for part in parts}
         needs = self._player.cluster.needs
         locked = {name for name, own in needs.items() if any(each.effect == "lock" for each in own)}
-        return [find_fixes(part.application, part.rows, partial(tried, part), self._wanted, locked) for part in parts]
+        found = []
+        for part in parts:
+            update = partial(small.hangs, part.application)
+            found.append(find_fixes(part.application, part.rows, partial(tried, part), update, self._wanted, locked))
+        return found
 
     def small_cluster(self, part: _Part, events: Sequence[Event]) -> _SmallCluster:
         """The cluster for the trials. It has the other pods if the outages depend on them. Raises LimitError."""
@@ -171,7 +177,7 @@ class JointTrials:
         self._applications = {full_name(each): one for one in player.cluster.applications for each in one.workloads}
 
     def outcomes(self, fixes: Sequence[ProposedFix], names: Collection[str]) -> dict[tuple[str, str], Outcome]:
-        """The outcomes of the named events by row and event; none if the fixes cannot be combined."""
+        """The outcomes of the named events by row and event; none if the fixes cannot be combined or rolled out."""
         workload = fixes[0].workload
         application = self._applications[workload]
         events = [each for each in BY_NAME.values() if each.name in names]
@@ -187,6 +193,9 @@ class JointTrials:
         try:
             small = self._search.small_cluster(part, events)
         except LimitError:
+            return {}
+        is_conditional = any(each.condition == VOLUMES_APART for each in fixes)
+        if not (is_conditional or update_ends(fixed, workload, partial(small.hangs, part.application))):
             return {}
         tried = _extrapolated_rows(small.rows(fixed, events), small.rows(part.application, events), part.rows)
         return {(row.name, event): each for row in tried for event, each in row.outcomes.items()}
@@ -219,6 +228,7 @@ class _SmallCluster:
         is_drawn = has_neighbours and len(around.topology.nodes) <= SMALL_CLUSTER
         self._seed, self._drawn = seed, drawn if is_drawn else 0
         self._known: dict[object, tuple[Application, Mapping[str, ServiceResult]]] = {}
+        self._ending_updates: set[object] = set()
         self._last: Player | None = None  # a fix is tried with some events, then with the others
 
     def rows(self, application: Application, events: Sequence[Event]) -> Rows:
@@ -237,6 +247,18 @@ class _SmallCluster:
             )
             for subject, row in zip(subjects_of(application), (row.own for row in rows.values()), strict=True)
         )
+
+    def hangs(self, running: Application, fixed: Application) -> Mapping[str, Hang]:
+        """The workloads whose update does not end. Raises LimitError."""
+        before, after = written_templates([running]), written_templates([fixed])
+        restarted = tuple(before.get(name) != each for name, each in after.items())
+        key = restarted, *(self._around.shape(each, has_sizes=self._has_neighbours) for each in (running, fixed))
+        if not any(restarted) or key in self._ending_updates:
+            return {}
+        new = self._player(fixed).cluster
+        if not (found := hangs_of(new.with_applications([running]), new)):
+            self._ending_updates.add(key)
+        return found
 
     def _player(self, application: Application) -> Player:
         if self._last is None or self._last.cluster.applications != (application,):

@@ -29,7 +29,8 @@ def edits_json(
 ) -> list[dict[str, Any]]:
     """The edits that make some fixes, in their order. An edit that would show the value of a Secret has no body."""
     secrets, edits = SecretValues(set(secret_values)), []
-    for patch in (each for fix in fixes for each in (*fix.resources, *fix.patches, *fix.unwritable)):
+    of_objects = (each for each in fixes if each.shown.get("kind") != "Node")  # that patch only imitates new labels
+    for patch in (each for fix in of_objects for each in (*fix.resources, *fix.patches, *fix.unwritable)):
         old = object_of(patch, written)
         edit = _edit(patch, old)
         for body in edit.keys() & {"patch", "object"}:

@@ -93,6 +93,13 @@ def _with_more_nodes(inputs: Inputs, more: MoreNodes, release: Release) -> Input
     return attrs.evolve(inputs, topology=with_copies(topology, like, more.number))
 
 
+def restarted_workloads(changes: Sequence[SuggestedChange]) -> set[str]:
+    """The full names of the workloads whose pod template some changes patch."""
+    patches = (patch for change in changes for fix in change.fixes for patch in fix.patches)
+    keys = (key_of(each) for each in patches if "template" in each.get("spec", {}))
+    return {str(Ref(kind, name, space)) for _, kind, space, name in keys}
+
+
 def patched_objects(changes: Sequence[SuggestedChange]) -> set[str]:
     """The full names of the objects that some changes are about, and of those that they patch or add.
 

@@ -80,6 +80,10 @@ class Wave:
     """The workloads of earlier waves that have to be healthy first."""
 
 
+UPDATED_KINDS = ("Deployment", "StatefulSet", "DaemonSet")
+"""The workloads of a transition. The others replace no pod by themselves, or in a way that is not modelled."""
+
+
 @frozen(kw_only=True)
 class Transition:
     """The way from one version of the workloads to the next, which the event `change` plays.

@@ -87,6 +87,34 @@ def caution_for(fixes: Sequence[Fix]) -> str:
     return " ".join(dict.fromkeys(sentences))
 
 
+def for_the_update(further: Fix) -> Fix:
+    """A fix that says that the rollout of another one needs it."""
+    return attrs.evolve(further, what_to_do=f"{further.what_to_do} Otherwise the rollout of this change hangs.")
+
+
+def together(fix: Fix, further: Fix) -> Fix | None:
+    """A fix with another one that its rollout needs; None if both change the same part of an object."""
+    patches = {(each["kind"], each["metadata"]["name"]): each for each in fix.patches}
+    for patch in further.patches:
+        key = patch["kind"], patch["metadata"]["name"]
+        own = patches.get(key, {})
+        if not own.get("spec", {}).keys().isdisjoint(patch["spec"]):
+            return None
+        patches[key] = {**patch, **own, "spec": {**own.get("spec", {}), **patch["spec"]}}
+    first, *others = patches.values()
+    return attrs.evolve(
+        fix,
+        patches=(first, *others),
+        shown=fix.shown if others else {"spec": first["spec"]},
+        steps="; ".join(filter(None, (fix.steps, further.steps))),
+        first_patch=None if others else further.first_patch,
+        what_to_do=f"{fix.what_to_do} {for_the_update(further).what_to_do}",
+        condition=", and if ".join(filter(None, (fix.condition, further.condition))),
+        price=" ".join(filter(None, (fix.price, further.price))),
+        costs_an_outage=fix.costs_an_outage or further.costs_an_outage,
+    )
+
+
 def head_of(api_version: str, kind: str, name: str, namespace: str = "") -> dict[str, Any]:
     """The first fields of a patch or a new object. The default namespace is left out."""
     metadata = {"name": name} if namespace in ("", "default") else {"name": name, "namespace": namespace}

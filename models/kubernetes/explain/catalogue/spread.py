@@ -21,8 +21,8 @@ EACH_RELEASE: Yaml = {"matchLabelKeys": ["pod-template-hash"]}
 """Makes a constraint count only pods of the same release. Otherwise the departing pods decide the places."""
 WITHOUT_TAINTED_NODES: Yaml = {"nodeTaintsPolicy": "Honor"}
 """Keeps a constraint from counting cordoned and lost nodes as empty places, for which pods would wait."""
-_VOLUMES_APART = "the volumes of the pods are already spread over the zones, or do not exist yet"
-"""A trial deploys everything anew. In a running cluster, the rollout of the fix would leave such a pod waiting."""
+VOLUMES_APART = "the volumes of the pods are already spread over the zones, or do not exist yet"
+"""A volume stays in its zone, so the rollout of the fix would otherwise leave a pod waiting."""
 _REQUIRED = "requiredDuringSchedulingIgnoredDuringExecution"
 _DEFAULTS = {"nodeAffinityPolicy": "Honor", "nodeTaintsPolicy": "Ignore"}
 
@@ -51,7 +51,7 @@ def over_zones(target: Target) -> Fix | None:
     found = _spread(target.workload, ZONE)
     has_disks = isinstance(target.workload, api.StatefulSet) and target.workload.volume_claim_templates
     what_to_do = "Spread the pods over the zones. The pods will then run only on nodes that have a zone label."
-    return found and found.saying(what_to_do, _VOLUMES_APART if has_disks else "")
+    return found and found.saying(what_to_do, VOLUMES_APART if has_disks else "")
 
 
 def _spread(workload: Workload, key: str) -> Fix | None:

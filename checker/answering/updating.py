@@ -1,0 +1,56 @@
+"""The updates that the trials of one command play, within its time."""
+
+from __future__ import annotations
+
+from collections.abc import Sequence
+
+from attrs import Factory
+
+from clusterproof.checker import work_clock
+from clusterproof.checker.inputs.targets.subject import Subject
+from clusterproof.checker.interrupts import dropped_when, was_interrupted
+from clusterproof.checker.running.errors import message_and_code
+from clusterproof.checker.running.fix_trials import NotTried, TriedUpdate
+from clusterproof.data_classes import define
+from clusterproof.deadlines import Overdue
+from clusterproof.suggested_changes import SuggestedChange
+
+_INTERRUPTED = "the check was interrupted"
+
+
+@define(eq=False)
+class Updates:
+    """Plays the update for each set of changes once."""
+
+    subject: Subject
+    until: float
+    """The end of all trials, by `work_clock.now`."""
+    known: dict[frozenset[str], TriedUpdate] = Factory(dict)
+
+    def of(self, changes: Sequence[SuggestedChange]) -> TriedUpdate:
+        """What becomes of the running pods with some changes. Raises NotTried after Ctrl-C."""
+        key = frozenset(changes)
+        if key not in self.known:
+            self.known[key] = self._tried(tuple(changes))
+        return self.known[key]
+
+    def _tried(self, changes: tuple[SuggestedChange, ...]) -> TriedUpdate:
+        from clusterproof.checker.inputs.clusters.patching import restarted_workloads  # loads the model
+
+        if not (names := restarted_workloads(changes)):
+            return TriedUpdate(changes=changes)
+        from clusterproof.checker.answering.update_trials import tried_update  # loads the drill
+
+        if was_interrupted():
+            raise NotTried(_INTERRUPTED)
+        try:
+            with dropped_when(lambda: work_clock.now() > self.until):
+                return tried_update(self.subject, changes, names)
+        except KeyboardInterrupt:
+            raise NotTried(_INTERRUPTED) from None
+        except Overdue:
+            return TriedUpdate(changes=changes, unknown="no time was left")
+        except NotTried as why:
+            return TriedUpdate(changes=changes, unknown=str(why))
+        except Exception as error:  # noqa: BLE001  (no trial may cost the user the verdict)
+            return TriedUpdate(changes=changes, unknown=message_and_code(error)[0])
