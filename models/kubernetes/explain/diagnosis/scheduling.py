@@ -3,13 +3,17 @@
 from __future__ import annotations
 
 from collections.abc import Iterator, Mapping, Sequence
+from functools import partial
+from itertools import product
 
 import attrs
 
+from clusterproof.data_classes import frozen
 from clusterproof.models.kubernetes.api import DaemonSet, LabelSelector, PodSpec
 from clusterproof.models.kubernetes.api.selectors import matches
 from clusterproof.models.kubernetes.components import node_objects, scheduler
-from clusterproof.models.kubernetes.decisions.scheduler import explain, find_nodes_that_fit, fit_error
+from clusterproof.models.kubernetes.decisions.scheduler import FILTERS, explain, find_nodes_that_fit, fit_error
+from clusterproof.models.kubernetes.decisions.scheduling.inter_pod_affinity import EXISTING_ANTI_AFFINITY
 from clusterproof.models.kubernetes.decisions.scheduling.pod_topology_spread import LABEL_MISSING
 from clusterproof.models.kubernetes.decisions.scheduling.refusal import Refusal
 from clusterproof.models.kubernetes.decisions.scheduling.snapshot import NodeInfo, PlacedPod
@@ -20,12 +24,13 @@ from clusterproof.models.kubernetes.explain.catalogue.more_nodes import add_node
 from clusterproof.models.kubernetes.explain.catalogue.refusals import TO_RECREATE
 from clusterproof.models.kubernetes.explain.catalogue.target import Targets, no_targets
 from clusterproof.models.kubernetes.explain.diagnosis import codes
-from clusterproof.models.kubernetes.explain.diagnosis.placement import PLACEMENT_FIXES
+from clusterproof.models.kubernetes.explain.diagnosis.placement import PLACEMENT_FIXES, PlacementFix
 from clusterproof.models.kubernetes.explain.diagnosis.rollouts import stopping_first
 from clusterproof.models.kubernetes.explain.diagnosis.room import LackOfRoom, pods_without_room
 from clusterproof.models.kubernetes.explain.diagnosis.workloads import (
     PodOwner,
     advice,
+    also,
     alternative,
     change,
     pods_as_subject,
@@ -165,30 +170,82 @@ def _changes(
             setting(field, f"Change {field} here, or in the other pod that uses this port on the node.")
         )
         return
-    found = []
-    for field in fields if len(fields) == 1 else (each for each in fields if each != "tolerations"):
-        special = [fix for reason, fix in _BY_REASON.items() if reason in reasons and field in reason.fields]
-        fixes = [fix for fix in PLACEMENT_FIXES if field.startswith(fix.field)]
-        suffices = next((fix for fix in fixes if fix.is_enough(pod, nodes, workload.selector)), None)
-        fix = None if special or not fixes else suffices or fixes[-1]
-        texts = special or [fix.text if fix else "Change {field}."]
-        names = {
-            "field": f"{workload.pod_spec}.{_rule_for_nodes(pod.spec) if field.startswith('nodeSelector') else field}",
-            "labels": ",".join(f"{key}={value}" for key, value in pod.spec.node_selector.items())
-            or "the needed labels",
-            "toleration": _toleration(pod, nodes),
-            "softly": "Remove minDomains and set" if _has_minimum(pod.spec) else "Set",
-        }
+    rules = _Rules(targets, workload, pod, nodes)
+    blamed = fields if len(fields) == 1 else [each for each in fields if each != "tolerations"]
+    if enough := [each for field in blamed if rules.sufficient_fix(field) for each in rules.changes(field, reasons)]:
+        alternatives = (setting(each.field, each.text, adds_nodes=each.adds_nodes) for each in enough[1:])  # not tried
+        yield from map(workload.change, [enough[0], *alternatives])
+    elif len(together := rules.fewest_refusals(blamed)) > 1:
+        yield rules.change_against(together)
+    else:
+        yield from (workload.change(each) for field in blamed for each in rules.changes(field, reasons))
+
+
+@frozen(eq=False)
+class _Rules:
+    """The rules that keep a pod off the nodes, and the changes to them."""
+
+    targets: Targets
+    workload: PodOwner
+    pod: PlacedPod
+    nodes: Sequence[NodeInfo]
+
+    def fewest_refusals(self, blamed: Sequence[str]) -> list[Refusal]:
+        """All refusals of the node that has the fewest. The scheduler reports only the first of each node."""
+        # One filter has both kinds of affinity, so the first hides the second.
+        pods = self.pod, attrs.evolve(self.pod, spec=attrs.evolve(self.pod.spec, required_pod_affinity=()))
+        found: dict[str, dict[Refusal, None]] = {}
+        for pod, node, refusal_by in product(pods, self.nodes, FILTERS):
+            if refusal := refusal_by(pod, node, self.nodes):
+                found.setdefault(node.spec.name, {})[refusal] = None
+        of_nodes = ([*each] for each in found.values())
+        return min((each for each in of_nodes if {*each[0].fields} & {*blamed}), key=len, default=[])
+
+    def change_against(self, reasons: Sequence[Refusal]) -> SuggestedChange:
+        """One change for several rules. It has patches only if each rule has one, because a part of it is no fix."""
+        fields = [*dict.fromkeys(field for reason in reasons for field in reason.fields)]
+        parts = [each for field in fields for each in self.changes(field, reasons, fields)]
+        if EXISTING_ANTI_AFFINITY in reasons:
+            parts.append(SuggestedChange("Change the podAntiAffinity of the other pods that repel this one."))
+        return self.workload.change(parts[0], *map(also, parts[1:]))
+
+    def sufficient_fix(self, field: str, beside: Sequence[str] = ()) -> PlacementFix | None:
+        """The best fix of a field that lets the pod fit. beside: the fields that are changed, too."""
+        others = [fix for each in beside if each != field for fix in _fixes_of(each)[-1:]]
+        for fix in _fixes_of(field):
+            whole = attrs.evolve(fix, change=partial(_with_all, [*others, fix]))
+            if whole.is_enough(self.pod, self.nodes, self.workload.selector):
+                return fix
+        return None
+
+    def changes(self, field: str, reasons: Sequence[Refusal], beside: Sequence[str] = ()) -> list[SuggestedChange]:
+        """The advice for one field, with its patch if the catalogue has one."""
+        spec, fixes = self.pod.spec, _fixes_of(field)
+        special = [text for reason, text in _BY_REASON.items() if reason in reasons and field in reason.fields]
+        fix = None if special or not fixes else self.sufficient_fix(field, beside) or fixes[-1]
         adds_nodes = fix is not None and fix.adds_nodes
-        target = targets(workload.name)
+        target = self.targets(self.workload.name)
         patch = fix.patch(target) if fix and target else None
-        changes = [setting(names["field"], text.format(**names), adds_nodes=adds_nodes) for text in texts]
         if patch is not None and patch.documents:
-            changes = [advice(patch, adds_nodes=adds_nodes)]
-        found += [(suffices is not None, each) for each in changes]
-    enough = [text for suffices, text in found if suffices]
-    alternatives = (setting(each.field, each.text, adds_nodes=each.adds_nodes) for each in enough[1:])  # not tried
-    yield from map(workload.change, [*enough[:1], *alternatives] or [text for _, text in found])
+            return [advice(patch, adds_nodes=adds_nodes)]
+        names = {
+            "field": f"{self.workload.pod_spec}.{_rule_for_nodes(spec) if field.startswith('nodeSelector') else field}",
+            "labels": ",".join(f"{key}={value}" for key, value in spec.node_selector.items()) or "the needed labels",
+            "toleration": _toleration(self.pod, self.nodes),
+            "softly": "Remove minDomains and set" if _has_minimum(spec) else "Set",
+        }
+        texts = special or [fix.text if fix else "Change {field}."]
+        return [setting(names["field"], text.format(**names), adds_nodes=adds_nodes) for text in texts]
+
+
+def _fixes_of(field: str) -> list[PlacementFix]:
+    return [fix for fix in PLACEMENT_FIXES if field.startswith(fix.field)]
+
+
+def _with_all(fixes: Sequence[PlacementFix], spec: PodSpec, selector: LabelSelector) -> PodSpec:
+    for fix in fixes:
+        spec = fix.change(spec, selector)
+    return spec
 
 
 def _is_away(node: NodeInfo, pod: PlacedPod) -> bool:

@@ -98,6 +98,12 @@ def alternative(other: SuggestedChange, *, adds_nodes: bool = False) -> Suggeste
     return setting(other.field, text, adds_nodes=adds_nodes)
 
 
+def also(other: SuggestedChange) -> SuggestedChange:
+    """A change that the user has to make together with an earlier one."""
+    text, summary = (f"Also {each[0].lower()}{each[1:]}" for each in (other.text, other.summary))
+    return SuggestedChange(text, other.field, adds_nodes=other.adds_nodes, fixes=other.fixes, summary=summary)
+
+
 def edit(head: Yaml, field: str, value: Any, text: str) -> SuggestedChange:
     """Like `setting`, with the patch that gives the field a value. head: the first fields of a patch for the object."""
     text = text.replace("{field}", field)
