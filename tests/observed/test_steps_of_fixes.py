@@ -11,10 +11,12 @@ from typing import Any
 
 import pytest
 from observed.control_plane import ControlPlane
-from support.kubernetes.builder import read, workload
+from support.kubernetes.builder import apart, read, spread, workload
 
+from clusterproof.checker.inputs.clusters.edits import edits_json
 from clusterproof.checker.inputs.clusters.facts.targets import CheckedTargets
 from clusterproof.models.kubernetes.explain.catalogue.rollouts import stop_first
+from clusterproof.models.kubernetes.explain.catalogue.spread import over_workers, share_workers
 from clusterproof.models.kubernetes.explain.catalogue.starts import start_in_parallel
 from clusterproof.models.kubernetes.explain.catalogue.waits import release_lock_first
 from clusterproof.models.kubernetes.manifests.patches import merged
@@ -105,3 +107,26 @@ def test_an_immutable_field_takes_a_new_object(apply: Apply, tool: str, api_serv
     api_server.kubectl("patch", "statefulset", name, "--type=merge", "-p", '{"metadata": {"finalizers": null}}')
     assert apply(new)
     assert api_server.kubectl("get", "sts", name, "-o=jsonpath={.spec.podManagementPolicy}").stdout == "Parallel"
+
+
+@pytest.mark.parametrize(
+    ("name", "make", "fields"),
+    [
+        ("recreate", stop_first, {"replicas": 1}),
+        ("share", share_workers, {"replicas": 2, "pod": apart("edit-share")}),
+        ("soft", over_workers, {"replicas": 2, "pod": spread("edit-soft", whenUnsatisfiable="ScheduleAnyway")}),
+    ],
+)
+def test_an_edit_gives_what_was_tried(api_server: ControlPlane, name: str, make: Any, fields: Any) -> None:
+    """The patch of the JSON turns the stored object into the one that the fixed manifest creates."""
+    old = workload(f"edit-{name}", **fields)
+    fix = fix_for(make, old)
+    (edit,) = edits_json([fix], read(old).written, ())
+    new = json.dumps(merged(old, fix.patches[0]))
+    tried = api_server.kubectl("create", "--dry-run=server", "-o=json", "-f", "-", text=new)
+
+    api_server.kubectl("create", "-f", "-", text=json.dumps(old))
+    words = edit["kind"], edit["name"], "--type", edit["type"], "-p", json.dumps(edit["patch"])
+    stored = api_server.kubectl("patch", *words, "-o=json")
+
+    assert json.loads(stored.stdout)["spec"] == json.loads(tried.stdout)["spec"]

@@ -42,11 +42,18 @@ def _combined_patches(changes: Sequence[SuggestedChange], further: Iterable[Sugg
         fixes = [*old.fixes]
         for fix in new.fixes:
             fixes = [fix if _raises(fix, each) else each for each in fixes]
-            if fix not in fixes and all(_fields(each).keys().isdisjoint(_fields(fix)) for each in fixes):
+            if fix not in fixes and all(_adds_to(fix, each) for each in fixes):
                 fixes.append(fix)
         if tuple(fixes) != old.fixes:
             by_object[new.object_name] = change(old.place, old.object_name, advice(*fixes, of=old.object_name))
     return [*by_object.values()]
+
+
+def _adds_to(new: Fix, old: Fix) -> bool:
+    """Whether a fix neither undoes nor only repeats another one."""
+    ours, theirs = _fields(new), _fields(old)
+    shared = ours.keys() & theirs.keys()
+    return not shared or (shared < ours.keys() and all(ours[path] == theirs[path] for path in shared))
 
 
 def _raises(new: Fix, old: Fix) -> bool:
@@ -66,8 +73,9 @@ def _fields(fix: Fix) -> dict[tuple[str, ...], Any]:
 
 
 def _leaves(value: Any, path: tuple[str, ...] = ()) -> Iterator[tuple[tuple[str, ...], Any]]:
-    """The leaves of a patch. Items of a list count as one item, without the name that selects them."""
+    """The leaves of a patch. Items of a list count as one item without a name, unless their topologyKeys differ."""
     if isinstance(value, Mapping):
+        path = (*path, value["topologyKey"]) if "topologyKey" in value else path
         yield from (each for key, inner in value.items() if key != "name" for each in _leaves(inner, (*path, key)))
     elif isinstance(value, list) and value:
         yield from (each for item in value for each in _leaves(item, path))

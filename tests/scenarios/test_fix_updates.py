@@ -1,0 +1,101 @@
+"""A fix is tried as the user applies it: as a whole, and over the running pods."""
+
+from __future__ import annotations
+
+from typing import Any
+
+import pytest
+from support.harness.commands import run_on
+from support.kubernetes.builder import apart, budget, ports, quota, service, spread, workload
+
+from clusterproof.checker.answering import update_trials
+from clusterproof.checker.search.simulator.records import StepLimitError
+from clusterproof.models.kubernetes.api.topology import ZONE
+from clusterproof.models.kubernetes.manifests.patches import merged
+
+pytestmark = [pytest.mark.slow, pytest.mark.usefixtures("in_empty_folder")]
+
+NO_SURGE = {"rollingUpdate": {"maxSurge": 0, "maxUnavailable": 1}}
+LOSS = "--event=worker-lost --workers=2"
+CHECK = f"check --try-fixes=on {LOSS}"
+
+
+def only_fix(command: str, *objects: Any) -> Any:
+    """Return the fix in the JSON of a command."""
+    (fix,) = run_on(command, *objects).data["fixes"]
+    return fix
+
+
+def fields_of(fix: Any) -> list[str]:
+    """Return the fields of the specs that a fix edits."""
+    return [field for each in fix["edits"] for field in each["patch"]["spec"]]
+
+
+@pytest.mark.parametrize(
+    ("command", "effect"), [(CHECK, "proved"), (f"explore --try-fixes=on --seed=1 {LOSS}", "not found again")]
+)
+@pytest.mark.parametrize(("strategy", "fields"), [({}, ["template", "strategy"]), (NO_SURGE, ["template"])])
+def test_old_pods_repel_the_new_one(command: str, effect: str, strategy: Any, fields: list[str]) -> None:
+    """A fix gets another strategy only if its update needs one."""
+    fix = only_fix(command, workload(replicas=2, pod=apart(), strategy=strategy))
+
+    assert (fix["effect"], fields_of(fix)) == (effect, fields)
+    assert fix["cells"] == [{"workload": "Deployment/web", "event": "worker-lost"}]
+
+
+def test_a_change_that_hangs_is_no_fix(monkeypatch: pytest.MonkeyPatch) -> None:
+    """If no further fix ends the update, the change has no edits."""
+    monkeypatch.setattr(update_trials, "FURTHER_FIXES", ())
+
+    fix = only_fix(CHECK, workload(replicas=2, pod=apart()))
+
+    assert (fix["effect"], fix["edits"]) == ("update hangs", [])
+
+
+def test_an_unknown_update_proves_nothing(monkeypatch: pytest.MonkeyPatch) -> None:
+    """A fix whose update reaches a limit of the simulator is not decided."""
+
+    def give_up(*_: object) -> None:
+        raise StepLimitError
+
+    monkeypatch.setattr(update_trials, "hangs_of", give_up)
+
+    assert only_fix(CHECK, workload(replicas=2, pod=apart()))["effect"] == "not decided"
+
+
+@pytest.mark.parametrize(("replicas", "is_left"), [(2, False), (3, True)])
+def test_an_installation_that_never_ran(replicas: int, *, is_left: bool) -> None:
+    """The fix for pods that never fitted stays a fix, and names the workload whose old pods are in the way."""
+    fixes = run_on(CHECK, workload(replicas=replicas, pod=apart())).data["fixes"]
+
+    assert {(each["effect"], "Deployment/web" in (each["reason"] or "")) for each in fixes} == {("proved", is_left)}
+
+
+@pytest.mark.parametrize(("pods", "fields"), [(2, ["template", "strategy"]), (4, ["template"])])
+def test_a_drill_tries_the_update(pods: int, fields: list[str]) -> None:
+    """A new probe comes with another strategy if the quota has no room for a further pod."""
+    objects = workload(container=ports(80), replicas=2), service(), budget(), quota({"pods": pods})
+
+    changes = run_on("drill --event=upgrade", *objects).data["changes"]
+
+    assert [fields_of(each) for each in changes if each["kind"] == "readiness-probe"] == [fields]
+
+
+def test_two_rules_get_one_fix() -> None:
+    """The edits for a spread that hides an anti-affinity make the check pass."""
+    web, command = workload(replicas=2, pod=apart() | spread(key=ZONE)), f"check --try-fixes=off {LOSS} --zones=2"
+
+    fix = only_fix(command, web)
+    for each in fix["edits"]:
+        web = merged(web, each["patch"])
+
+    assert (fix["effect"], len(fix["edits"]), run_on(command, web).code) == ("not tried", 2, 0)
+
+
+@pytest.mark.parametrize("pod", [{}, apart()])
+def test_a_host_port_hides_no_rule(pod: Any) -> None:
+    """The advice names an anti-affinity behind a host port, and offers no patch for only one of the two."""
+    data = run_on(CHECK, workload(container=ports(80, hostPort=80), replicas=2, pod=pod)).data
+    advice = data["findings"][0]["change"]
+
+    assert ("hostPort" in advice, "podAntiAffinity" in advice, data["fixes"]) == (True, bool(pod), [])
