@@ -6,7 +6,8 @@ from typing import Any
 
 import pytest
 from support.harness.commands import run_on
-from support.kubernetes.builder import apart, budget, ports, quota, service, spread, workload
+from support.kubernetes import dumps
+from support.kubernetes.builder import apart, ports, quota, service, spread, workload
 
 from clusterproof.checker.answering import update_trials
 from clusterproof.checker.search.simulator.records import StepLimitError
@@ -71,14 +72,25 @@ def test_an_installation_that_never_ran(replicas: int, *, is_left: bool) -> None
     assert {(each["effect"], "Deployment/web" in (each["reason"] or "")) for each in fixes} == {("proved", is_left)}
 
 
-@pytest.mark.parametrize(("pods", "fields"), [(2, ["template", "strategy"]), (4, ["template"])])
-def test_a_drill_tries_the_update(pods: int, fields: list[str]) -> None:
-    """A new probe comes with another strategy if the quota has no room for a further pod."""
-    objects = workload(container=ports(80), replicas=2), service(), budget(), quota({"pods": pods})
+@pytest.mark.parametrize(("pods", "is_full"), [(2, True), (4, False)])
+def test_a_drill_tries_the_update(pods: int, *, is_full: bool) -> None:
+    """New tolerations come with another strategy if the quota has no room for a further pod."""
+    web = workload(replicas=2, pod={"tolerations": [{"operator": "Exists"}]})
 
-    changes = run_on("drill --event=upgrade", *objects).data["changes"]
+    (fix,) = run_on("drill --event=worker-lost", web, service(), quota({"pods": pods})).data["questions"]
 
-    assert [fields_of(each) for each in changes if each["kind"] == "readiness-probe"] == [fields]
+    assert (fix["kind"], "strategy" in fix["cause"]) == ("leave-lost-nodes", is_full)
+
+
+@pytest.mark.parametrize(("strategy", "fields"), [({}, ["template", "strategy"]), (NO_SURGE, ["template"])])
+def test_the_pods_of_a_dump_are_updated(strategy: Any, fields: list[str]) -> None:
+    """The update begins with the pods that a dump shows."""
+    web = merged(dumps.workload("web")[0], {"spec": {"strategy": strategy, "template": {"spec": apart()}}})
+    pods = (merged(dumps.pod(f"web-{name}", name), {"spec": apart()}) for name in "ab")
+
+    fix = only_fix("check --try-fixes=on --event=worker-lost", web, *pods, *map(dumps.node, "ab"))
+
+    assert (fix["effect"], fields_of(fix)) == ("proved", fields)
 
 
 def test_two_rules_get_one_fix() -> None:

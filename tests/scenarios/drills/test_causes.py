@@ -92,7 +92,7 @@ def test_a_fix_that_another_one_undoes_is_not_promised() -> None:
 
     found = drill("rollout bad-release", web, disk(), default_class(), options="--placements=6")
 
-    assert {"no-surge", "readiness-probe"} <= found.fixes.keys()
+    assert found.fixes.keys() == {"no-surge"}
     fixes = {each["code"]: each["fixes"] for each in found.data["causes"]}
     assert fixes == {"multi-attach": ["no-surge"], "no-readiness-probe": []}
     assert "stays up" not in found.said

@@ -129,12 +129,15 @@ def test_a_daemon_set_that_stops_everywhere() -> None:
 
 
 @pytest.mark.slow
-@pytest.mark.parametrize(("probe", "outcome", "kinds"), [(NO_PROBE, "never", ["readiness-probe"]), ({}, "ok", [])])
-def test_a_bad_release_may_start_beside_the_old_pod(probe: Any, outcome: str, kinds: list[str]) -> None:
-    """A new pod can start on the node that has the disk, so only a readiness probe stops a bad release."""
+@pytest.mark.parametrize(("probe", "outcome"), [(NO_PROBE, "never"), ({}, "ok")])
+def test_a_bad_release_may_start_beside_the_old_pod(probe: Any, outcome: str) -> None:
+    """A new pod can start on the node that has the disk, so only a readiness probe stops a bad release.
+
+    The probe is no tried fix, because its own rollout hangs if the new pod gets another node.
+    """
     found = drill("bad-release", disk(), web(1, probe, pod=mounts("data")))
 
-    assert (found.cell()["outcome"], found.kinds("changes")) == (outcome, kinds)
+    assert (found.cell()["outcome"], found.kinds("changes")) == (outcome, [])
 
 
 @pytest.mark.slow
