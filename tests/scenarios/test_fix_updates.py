@@ -7,7 +7,7 @@ from typing import Any
 import pytest
 from support.harness.commands import run_on
 from support.kubernetes import dumps
-from support.kubernetes.builder import apart, ports, quota, service, spread, workload
+from support.kubernetes.builder import apart, default_class, disk, ports, prefers, quota, service, spread, workload
 
 from clusterproof.checker.answering import update_trials
 from clusterproof.checker.search.simulator.records import StepLimitError
@@ -111,3 +111,13 @@ def test_a_host_port_hides_no_rule(pod: Any) -> None:
     advice = data["findings"][0]["change"]
 
     assert ("hostPort" in advice, "podAntiAffinity" in advice, data["fixes"]) == (True, bool(pod), [])
+
+
+@pytest.mark.parametrize(("claims", "key"), [([disk()], "questions"), ([], "changes")])
+def test_disks_stay_in_their_zone(claims: list[Any], key: str) -> None:
+    """A spread is only a question if the running pods may have their disks on the only worker of a zone."""
+    web = workload(kind="StatefulSet", replicas=2, pod=prefers(), volumeClaimTemplates=claims)
+
+    data = run_on(f"drill {LOSS} --zones=2", web, service(), default_class()).data
+
+    assert "spread" in [each["kind"] for each in data[key]]
