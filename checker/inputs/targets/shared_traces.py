@@ -4,6 +4,7 @@ from __future__ import annotations
 
 import json
 import os
+import re
 from collections.abc import Iterable, Mapping
 from pathlib import Path
 from typing import Any
@@ -92,17 +93,20 @@ def embedding_warning(requests: Iterable[Mapping[str, Any]]) -> str:
 
 def without_this_folder(value: Any) -> Any:
     """A record in whose texts the paths below the current folder are relative."""
-    return _without(f"{Path.cwd()}{os.sep}", value)
+    folder = Path.cwd()
+    if folder == folder.parent:  # a lone slash also begins the paths of probes and mounts
+        return value
+    return _without(re.compile(rf"(?<![\w./\\-]){re.escape(f'{folder}{os.sep}')}"), value)
 
 
 def _from(directory: Path, path: str) -> str:
     return Path(relative_path(path, directory)).as_posix()
 
 
-def _without(prefix: str, value: Any) -> Any:
-    """The value, with a directory removed from all its texts."""
+def _without(prefix: re.Pattern[str], value: Any) -> Any:
+    """The value, with a directory removed from the beginning of all paths in its texts."""
     if isinstance(value, str):
-        return value.replace(prefix, "")
+        return prefix.sub("", value)
     if isinstance(value, tuple):
         return tuple(_without(prefix, inner) for inner in value)
     if attrs.has(type(value)):

@@ -14,6 +14,7 @@ import pytest
 
 import clusterproof
 from clusterproof.checker.inputs.targets.manifest_changes import changes_since
+from clusterproof.checker.inputs.targets.shared_traces import without_this_folder
 
 WEB = """
 apiVersion: apps/v1
@@ -173,3 +174,13 @@ def test_sets_of_text_replay_in_another_process(here: Path) -> None:
     assert run("1", "check", "basket.py:system", "--out", "traces") == 1
     assert run("2", "replay", "traces/no-apple.json", "--target", "basket.py:system") == 0
     assert run("3", "check", "basket.py:system") == 1
+
+
+def test_the_folder_is_removed_only_where_a_path_begins(tmp_path, monkeypatch):
+    """A path that merely contains the current folder stays whole, and so does every text in the root folder."""
+    monkeypatch.chdir(tmp_path)
+    file = Path.cwd() / "web.yaml"
+    assert without_this_folder(f"{file}:3 and k8s{file}:4") == f"web.yaml:3 and k8s{file}:4"
+
+    monkeypatch.chdir(tmp_path.anchor)
+    assert without_this_folder("http://web/ready or /ready") == "http://web/ready or /ready"
