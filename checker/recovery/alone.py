@@ -2,11 +2,13 @@
 
 from __future__ import annotations
 
+from collections import Counter
 from collections.abc import Callable, Iterator
 from itertools import product
 from typing import Any
 
 from clusterproof import Action
+from clusterproof.checker.inputs.targets.request import PLACEMENT, USUAL
 from clusterproof.checker.inputs.targets.subject import Preparation
 from clusterproof.checker.recovery.excused import waiting_cells
 from clusterproof.checker.recovery.plan import EventPlan, WorkloadGroup
@@ -15,6 +17,8 @@ from clusterproof.checker.results.cell import EventCell
 from clusterproof.checker.results.result import PropertyKey, PropertyResult
 from clusterproof.checker.running.simulation import Simulation, with_sampled_start
 from clusterproof.checker.search.cluster_simulator.scenarios import Move, Scenario, ScenarioPlayer
+from clusterproof.checker.search.cluster_simulator.usual_placements import look_of_nodes
+from clusterproof.groups import grouped
 from clusterproof.models.kubernetes.api.refs import Ref
 from clusterproof.models.kubernetes.check_scope import FAULTS, USER_ACTIONS
 from clusterproof.models.kubernetes.components.lost_zones import can_lose_zone_of, worker_of_each_zone
@@ -70,7 +74,9 @@ def played_alone(
         known = broken.setdefault(question.column, {each.instance.key for each in always})
         asked = plan.properties_for(group, [question])
         player = simulation.player()
-        for move, starts_late in product(moves_for(question, player), player.late_starts):
+        is_usual = plan.request.settings.get(PLACEMENT) == USUAL
+        moves = moves_on_each_worker(question, player) if is_usual else moves_for(question, player)
+        for move, starts_late in product(moves, player.late_starts):
             if not may_play(question):
                 break
             judges_steps = asks_more or question.effects.stops_the_control_plane
@@ -92,3 +98,14 @@ def moves_for(question: Question, player: ScenarioPlayer) -> list[Move]:
         scope, targets = player.state.scope, player.targets(action)
         return [Move(action, targets.index((n,))) for n in worker_of_each_zone(scope) if can_lose_zone_of(scope, n)]
     return player.moves_of(action)
+
+
+def moves_on_each_worker(question: Question, player: ScenarioPlayer) -> list[Move]:
+    """Like `moves_for`, but an event that takes a worker strikes one of each kind that has pods, the fullest first."""
+    if not question.effects.takes_a_worker:
+        return moves_for(question, player)
+    player.rewind()
+    action, looks = action_of(question), look_of_nodes(player.state)
+    targets, load = player.targets(action), Counter(pod.node for pod in player.state.pods.values() if pod.node)
+    alike = grouped((looks[n], (n,)) for n, _ in load.most_common() if (n,) in targets)
+    return [Move(action, targets.index(each[0])) for each in alike.values()]

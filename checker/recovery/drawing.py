@@ -34,6 +34,7 @@ from clusterproof.checker.recovery.scenarios.exploring import WrittenSearch
 from clusterproof.checker.recovery.scenarios.stage import SEVERAL
 from clusterproof.checker.recovery.simplifications import SIMULATED_SIZES, Cover, limited_cells
 from clusterproof.checker.recovery.untraced_shortages import with_untraced_shortages
+from clusterproof.checker.recovery.usual_placement import with_unusual_placements
 from clusterproof.checker.recovery.variants import Failure
 from clusterproof.checker.reports.terminal.progress import ProgressLine
 from clusterproof.checker.results.cell import EventCell, joined_cell
@@ -53,6 +54,7 @@ from clusterproof.checker.running.joined_searches import joined_searches
 from clusterproof.checker.running.one_search import OneSearch
 from clusterproof.checker.running.random_trials import NO_TIME
 from clusterproof.checker.running.simulation import Simulation
+from clusterproof.checker.search.shared.time_left import TimeLeft
 from clusterproof.data_classes import define
 from clusterproof.deadlines import Overdue
 from clusterproof.excuses import Excuse
@@ -91,6 +93,8 @@ def explore_events(subject: Subject, search: OneSearch, progress: ProgressLine, 
     cells += tuple(_combined_cells(parts, {(each.workload, each.excuse_kind) for each in cells}))
     properties = tuple(map(with_one_trace_for_each_cell, result.properties))
     result = attrs.evolve(result, properties=(*properties, *single.without_row), cells=cells)
+    if not interrupted:
+        result = with_unusual_placements(subject, result, TimeLeft(started + search.seconds - work_clock.now()))
     return in_requested_order(with_untraced_shortages(EventPlan.of(subject), result), subject)
 
 

@@ -258,6 +258,16 @@ class EventPlan:
         """
         return question.effects.is_known or (bool(self.whole.request.nodes) and not self.additions.faults)
 
+    @property
+    def has_described_nodes(self) -> bool:
+        """Whether a file or a dump describes each node."""
+        return bool(self.whole.request.nodes or self.whole.request.cluster)
+
+    def has_usual_placement(self, group: WorkloadGroup) -> bool:
+        """Whether scores say where the pods of a group begin. On assumed nodes, they say nothing about the user's."""
+        is_given = self.additions.other_start or PLACEMENT in self.request_for(group, group.questions).settings
+        return self.has_described_nodes and not is_given
+
     def judged_for_room(self, question: Question) -> set[str]:
         """The workloads whose lack of room during an event fails the run."""
         rows = {name for each in self.groups if question in each.questions for name in each.workloads}

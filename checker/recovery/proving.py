@@ -37,6 +37,7 @@ from clusterproof.checker.recovery.scenarios.beside_proofs import RunsBesideProo
 from clusterproof.checker.recovery.scenarios.written import WrittenCluster
 from clusterproof.checker.recovery.unsearched import simulated_result
 from clusterproof.checker.recovery.untraced_shortages import with_untraced_shortages
+from clusterproof.checker.recovery.usual_placement import usual_failures, with_unusual_placements
 from clusterproof.checker.reports.terminal.progress import ProgressLine
 from clusterproof.checker.results.cell import EventCell
 from clusterproof.checker.results.reductions import Reduction
@@ -89,6 +90,7 @@ def check_events(
         found = [each.simulated or each for each in found]
     with deferred_interrupts():
         result = runs.after_the_searches(_joined(subject, plan, searches, found))
+        result = with_unusual_placements(subject, result, limit)
     result = with_untraced_shortages(
         plan, attrs.evolve(result, properties=(*result.properties, *simulations.without_row))
     )
@@ -315,7 +317,7 @@ def _searches_of(
                 found.append((by, one))
                 on_refuted(one)
     playback, at_any_size = Playback.of(plan, group, may_go_on), [*found]
-    for by, one, _ in playback.refuted:
+    for by, one, _ in (*playback.refuted, *usual_failures(plan, group, may_go_on)):
         known = (other for column, other in at_any_size if column is None or (by and column.column == by.column))
         if not repeats(one, known):
             at_any_size.append((by, one))

@@ -63,6 +63,7 @@ OPTIONAL = (
     "workloads",
     "components",
     "is_deadlock",
+    "has_unusual_placement",
     "trial",
     "false_in",
     "codes",

@@ -18,6 +18,10 @@ SAFETY_KINDS = frozenset({"always", "step"})
 RUN_KIND = "run"
 WITNESS_KINDS = frozenset({"reachable", "cover"})
 NOTHING_MORE = "From here on, nothing more happens."
+UNUSUAL_PLACEMENT = (
+    "This placement of the pods is possible, but not the usual one. "
+    "The default scheduler prefers others, in which the simulations pass."
+)
 UNSET = "-"
 _API_OBJECT = re.compile(r"[A-Z][A-Za-z0-9]*/\S")
 
@@ -155,6 +159,7 @@ def reasons(trace: Trace, *, brief: bool = False, with_fixes: bool = True) -> li
     else:
         happened = [*map(printable, (*why.blame, *what_happened(why)))] or (_false_since(trace) if says else [])
         parts = [("expected", says), ("happened", [*happened, *details])]
+        parts += [("placement", [UNUSUAL_PLACEMENT])] if why.has_unusual_placement else []
         parts += [("capacity", [*map(printable, shortage_lines(trace.shortage))])] if trace.shortage else []
         parts += ((heading, [*map(printable, lines)]) for heading, lines in fix_rows([trace] if with_fixes else []))
     return [(heading, lines) for heading, lines in parts if lines]

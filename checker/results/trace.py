@@ -135,6 +135,8 @@ class Why:
     """The actions that they blame, each with the fields that it changes. These are equal for all replicas."""
     workloads: str = ""
     """If the claim is about pods, its objects with each pod replaced by its workload."""
+    has_unusual_placement: bool = False
+    """Whether it needs a placement of the pods that the scores of the default scheduler avoid."""
     trial: Trial | None = None
     """What became of the changes that are patches; None if nobody has tried them."""
 
@@ -224,6 +226,11 @@ class Trace(Displayed):
     def codes(self) -> tuple[str, ...]:
         """As in `Why`."""
         return self.why.codes if self.why else ()
+
+    @property
+    def has_unusual_placement(self) -> bool:
+        """As in `Why`."""
+        return self.why is not None and self.why.has_unusual_placement
 
     @property
     def shown_objects(self) -> tuple[str, ...]:

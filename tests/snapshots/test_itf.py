@@ -49,7 +49,7 @@ def tuples_of(kind: type) -> st.SearchStrategy:
 
 
 FIELDS[Why] = {"says": text, "witnesses": tuples_of(Witness), "notes": texts, "happened": texts, "change": texts}
-FIELDS[Why] |= {"blame": texts, "is_own": st.booleans()}
+FIELDS[Why] |= {"blame": texts, "is_own": st.booleans(), "has_unusual_placement": st.booleans()}
 FIELDS[Why] |= {"codes": texts, "failure": text}
 FIELDS[RefutedCell] = {"workload": text, "event": text}
 FIELDS[Trial] = {

@@ -11,7 +11,7 @@ import attrs
 
 from clusterproof.checker.inputs.clusters.dumped_pods import DumpedPods, as_other_pods
 from clusterproof.checker.inputs.targets.errors import UsageError
-from clusterproof.checker.inputs.targets.request import DUMP, PLACEMENT, Request
+from clusterproof.checker.inputs.targets.request import DUMP, PLACEMENT, USUAL, Request
 from clusterproof.data_classes import frozen
 from clusterproof.models.kubernetes import api
 from clusterproof.models.kubernetes.api.topology import OtherPod
@@ -36,11 +36,15 @@ class Placement:
     @classmethod
     def of(cls, request: Request) -> Placement:
         """The placement that a request names. Raises UsageError."""
+        if request.settings[PLACEMENT] == USUAL:  # only a deployment finds its nodes
+            return cls()
         parts = [each for each in request.settings[PLACEMENT].split(",") if each]
         pairs = [each.partition("=") for each in parts if each != DUMP]
         for name, _, nodes in pairs:
             if not nodes:
-                instead = f"write {DUMP}, or a workload with its nodes, such as Deployment/web=worker-1+worker-2"
+                instead = (
+                    f"write {DUMP}, {USUAL}, or a workload with its nodes, such as Deployment/web=worker-1+worker-2"
+                )
                 raise UsageError.at(request.place_of_setting(PLACEMENT), f"{name!r} names no node; {instead}")
         return cls(has_dump=DUMP in parts, further={name: nodes.split("+") for name, _, nodes in pairs})
 

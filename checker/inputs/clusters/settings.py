@@ -218,7 +218,8 @@ _PINNED = (
         requests.PLACEMENT,
         "a list such as `dump,Deployment/web=worker-1+worker-2`",
         "every placement",
-        "The nodes of the pods when a run begins. `dump` means the nodes that the dump shows.",
+        "The nodes of the pods when a run begins. `dump` means the nodes that the dump shows, "
+        "and `usual` those with the highest scores.",
     ),
     Setting(
         requests.NEW_NODES,

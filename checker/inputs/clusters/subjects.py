@@ -23,11 +23,12 @@ from clusterproof.checker.inputs.targets.builtins import with_manifests
 from clusterproof.checker.inputs.targets.division import with_only_changed_groups
 from clusterproof.checker.inputs.targets.errors import UsageError, unknown
 from clusterproof.checker.inputs.targets.release import Release
-from clusterproof.checker.inputs.targets.request import PLACEMENT, RECOVERY, Request
+from clusterproof.checker.inputs.targets.request import PLACEMENT, RECOVERY, USUAL, Request
 from clusterproof.checker.inputs.targets.subject import Group, Preparation, Subject
 from clusterproof.checker.results.stop_reason import ALL_DECIDED, INTERRUPTED, StoppedBy, quoting, stopped_by
 from clusterproof.checker.search.cluster_simulator.given_placement import given_placement
 from clusterproof.checker.search.cluster_simulator.placements import SIMULATED, SIMULATED_AS_IN_0_6
+from clusterproof.checker.search.cluster_simulator.usual_placements import usual_placements
 from clusterproof.checker.search.shared.memo import remember
 from clusterproof.components import Action, Budget
 from clusterproof.data_classes import frozen
@@ -311,6 +312,8 @@ class CheckedCluster:
     def _searches(self, preparation: Preparation) -> Searches | None:
         """How its placements are found."""
         simulated = SIMULATED if self.request.release >= Release.V0_7 else SIMULATED_AS_IN_0_6
+        if self.request.settings.get(PLACEMENT) == USUAL:
+            return attrs.evolve(simulated, sampled=usual_placements)
         if PLACEMENT in self.request.settings:
             placement, dumped = Placement.of(self.request), self.whole.dumped
             real = attrs.evolve(placement, further={}).nodes(dumped)

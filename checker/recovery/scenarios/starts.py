@@ -11,7 +11,7 @@ import attrs
 from attrs import field
 
 from clusterproof.checker.inputs.clusters.placement import Placement
-from clusterproof.checker.inputs.targets.request import DUMP, OWN_NODES, PLACEMENT
+from clusterproof.checker.inputs.targets.request import DUMP, OWN_NODES, PLACEMENT, USUAL
 from clusterproof.checker.inputs.targets.subject import Preparation
 from clusterproof.checker.recovery.alone import action_of
 from clusterproof.checker.recovery.plan import WorkloadGroup
@@ -96,6 +96,8 @@ class Starts:
             self._add_drained(first)
         else:
             dumped, crowded = self._add_dumped(), [*self._add_crowded(first)]
+            if plan.has_usual_placement(group):
+                self._add({PLACEMENT: USUAL})
             self._add_drained(dumped or next(iter(crowded), first))
         self.healthy.append(self.healthy.pop(0))
 

@@ -155,6 +155,7 @@ def _finding_of(found: Sequence[tuple[PropertyResult, Trace | None]]) -> Finding
     """A shortage is shown by a trace without an event, or else by that in which the most pods wait."""
     traces = [trace for _, trace in found if trace is not None]
     traces.sort(key=lambda each: (bool(_events(each)), -len(each.shortage.waiting)) if each.shortage else (False, 0))
+    traces.sort(key=lambda each: each.has_unusual_placement)  # the first one speaks for all
     return Finding(
         property_name=", ".join(dict.fromkeys(one.name for one, _ in found)),
         says=_claim(found[0][0], next(iter(traces), None)),

@@ -62,6 +62,7 @@ def _flaws(refuted: Sequence[PropertyResult]) -> Iterator[Finding]:
         return frozenset(changes) if any(SuggestedChange.of(each).object_name for each in changes) else id(finding)
 
     for own in grouped((remedy(each), each) for each in findings(refuted)).values():
+        own.sort(key=lambda each: each.traces[0].has_unusual_placement)  # the first one speaks for all
         objects = tuple(dict.fromkeys(name for each in own for name in each.objects))
         yield evolve(own[0], objects=objects, traces=tuple(trace for each in own for trace in each.traces))
 

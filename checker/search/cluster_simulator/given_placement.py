@@ -8,8 +8,10 @@ from functools import partial
 from typing import Any
 
 from clusterproof import System
-from clusterproof.checker.search.cluster_simulator.placements import KeepGoing, step_limit
+from clusterproof.checker.search.cluster_simulator.placements import KeepGoing, distinct, step_limit
 from clusterproof.checker.search.simulator import LimitError, Simulator
+from clusterproof.checker.search.simulator.records import Picks
+from clusterproof.groups import grouped
 from clusterproof.models.kubernetes.components import apiserver, preemption, scheduler, volumes
 from clusterproof.models.kubernetes.setup.initial.deployed import StableStates
 from clusterproof.models.kubernetes.setup.initial.pod_pools import pod_pools
@@ -56,14 +58,12 @@ def given_placement(
     dumped: those of the nodes that a dump shows. A pod gets such a node even if it is closed to new pods by now.
     """
     assert samples >= 1
-    actions = [action for component in fault_free.components for action in component.actions]
-    sim = Simulator(fault_free, eager=actions, by_hand=_BY_HAND, constants=["scope"])
-    wanted, sim.max_steps = WantedNodes(sim.state.scope, nodes), step_limit(fault_free.initial_states[0])
-    real = WantedNodes(sim.state.scope, dumped)
+    sim = without_scheduler(fault_free)
+    wanted, real = WantedNodes(sim.state.scope, nodes), WantedNodes(sim.state.scope, dumped)
     try:
         sim.settle()
         # The clock comes second, because a later ordinal of a StatefulSet must still find its node free.
-        while _bind_as_wanted(sim, wanted) or _put_as_dumped(sim, real) or sim.advance() or _schedule_the_rest(sim):
+        while _bind_as_wanted(sim, wanted) or _put_as_dumped(sim, real) or sim.advance() or schedule_the_rest(sim):
             sim.settle()
             if sim.steps > sim.max_steps or not keep_going(sim.steps):
                 return StableStates([], sim.steps, complete=False)
@@ -71,7 +71,21 @@ def given_placement(
         return StableStates([], sim.steps, complete=False)
     compiled = Compiled(fault_free)
     remember(compiled)
-    return StableStates([*map(compiled.schema.state, compiled.rows_of([sim.frozen()]))], sim.steps)
+    return StableStates(distinct(compiled, [sim.frozen()]), sim.steps)
+
+
+def without_scheduler(fault_free: System[Cluster]) -> Simulator[Cluster]:
+    """A simulator of a deployment, in which the caller takes the steps of the scheduler."""
+    actions = [action for component in fault_free.components for action in component.actions]
+    sim = Simulator(fault_free, eager=actions, by_hand=_BY_HAND, constants=["scope"])
+    sim.max_steps = step_limit(fault_free.initial_states[0])
+    return sim
+
+
+def bindings_of(sim: Simulator[Cluster], p: PodId) -> dict[str, Picks]:
+    """The nodes to which the scheduler can bind a pod now, each with the first choices that lead there."""
+    outcomes = sim.outcomes(scheduler.bind, (p,), lambda picks, _: (str(sim.state.pods[p].node), picks))
+    return {node: picks[0] for node, picks in grouped(outcomes).items()}
 
 
 def _waiting(sim: Simulator[Cluster]) -> list[PodId]:
@@ -82,9 +96,8 @@ def _bind_as_wanted(sim: Simulator[Cluster], wanted: WantedNodes) -> bool:
     """Return whether a pod was bound."""
     before = sim.steps
     for p in _waiting(sim):
-        nodes = wanted.of(sim.state, p)
-        outcomes = sim.outcomes(scheduler.bind, (p,), lambda picks, _, p=p: (sim.state.pods[p].node, picks))  # type: ignore[misc]
-        if picks := next((picks for each in nodes for node, picks in outcomes if node == each), None):
+        nodes, bindings = wanted.of(sim.state, p), bindings_of(sim, p)
+        if picks := next((bindings[each] for each in nodes if each in bindings), None):
             sim.take(scheduler.bind, (p,), picks)
     return sim.steps > before
 
@@ -107,7 +120,7 @@ def _put(c: Cluster, p: PodId, n: NodeId) -> None:
     apiserver.update(c, pod)
 
 
-def _schedule_the_rest(sim: Simulator[Cluster]) -> bool:
+def schedule_the_rest(sim: Simulator[Cluster]) -> bool:
     """Take one step of the scheduler, and return whether there was one."""
     preempting = sim.state.scope.preempting_pods
     steps = ((action, p) for action in _BY_HAND for p in _waiting(sim))

@@ -59,7 +59,7 @@ def _lack_of(c: Cluster, p: PodId, pod: Pod) -> LackOfRoom | None:
     short = [fits_request(incoming.spec, capacity_of(node.spec), (e.spec for e in node.pods)) for node in full]
     if not (short and all(short)):
         return None
-    useful = [] if _has_local_volume(c, p, pod) else [*_worth_a_copy(c, incoming, nodes)]
+    useful = [] if has_local_volume(c, p, pod) else [*_worth_a_copy(c, incoming, nodes)]
     useful = [node for node in useful if node.role == "worker"] or useful
     resources = tuple(dict.fromkeys(each.resource for own in short for each in own))
     useful.sort(key=lambda node: _preference(node, resources))
@@ -93,8 +93,8 @@ def _is_struck(c: Cluster, node: NodeSpec) -> bool:
     return not c.machines[n].up or c.nodes[n].unschedulable != node.unschedulable
 
 
-def _has_local_volume(c: Cluster, p: PodId, pod: Pod) -> bool:
-    """No new node can mount such a volume."""
+def has_local_volume(c: Cluster, p: PodId, pod: Pod) -> bool:
+    """Whether a pod has a volume that no new node can mount."""
     volumes = (c.claims[claim].volume for claim in c.scope.claims_of(p, pod.owner))
     return any(each is not None and c.scope.volumes[each].reach == "node" for each in volumes)
 

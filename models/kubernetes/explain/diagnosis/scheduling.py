@@ -20,6 +20,7 @@ from clusterproof.models.kubernetes.explain.catalogue.more_nodes import add_node
 from clusterproof.models.kubernetes.explain.catalogue.refusals import TO_RECREATE
 from clusterproof.models.kubernetes.explain.catalogue.target import Targets, no_targets
 from clusterproof.models.kubernetes.explain.diagnosis import codes
+from clusterproof.models.kubernetes.explain.diagnosis.disks import before_other_storage
 from clusterproof.models.kubernetes.explain.diagnosis.placement import PLACEMENT_FIXES
 from clusterproof.models.kubernetes.explain.diagnosis.rollouts import stopping_first
 from clusterproof.models.kubernetes.explain.diagnosis.room import LackOfRoom, pods_without_room
@@ -66,7 +67,7 @@ def pods_without_node(c: Cluster, targets: Targets = no_targets) -> Iterator[Dia
             incoming, there = scheduler.placed(c, p, pod), scheduler.snapshot(c, p)
             workload = workload_of(c.scope, p, pod.owner)
             changes = tuple(_changes(targets, workload, list(reasons.values()), incoming, there))
-            changes = tuple(_for_empty_classes(c, p, pod)) or changes
+            changes = tuple(_for_empty_classes(c, p, pod)) or before_other_storage(c, targets, p, changes)
             if lack := lacks.get(p):
                 changes = _for_room(workload, lack, changes)
             fix = stopping_first(c, targets, workload)

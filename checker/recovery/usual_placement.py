@@ -1,0 +1,129 @@
+"""Plays events from where the default scheduler puts the pods, and tells the findings that need another placement.
+
+The scheduler may choose any node that fits, so such a finding stays REFUTED.
+"""
+
+from __future__ import annotations
+
+from collections.abc import Callable
+from contextlib import suppress
+
+import attrs
+from attrs import field
+
+from clusterproof.checker.inputs.clusters.placement import Placement
+from clusterproof.checker.inputs.targets.request import DUMP, OWN_NODES, PLACEMENT, USUAL
+from clusterproof.checker.inputs.targets.subject import Subject
+from clusterproof.checker.interrupts import dropped_when, was_interrupted
+from clusterproof.checker.recovery.alone import moves_on_each_worker
+from clusterproof.checker.recovery.plan import EventPlan, WorkloadGroup
+from clusterproof.checker.recovery.questions import Question
+from clusterproof.checker.recovery.scenarios.written import WrittenCluster, WrittenGroup
+from clusterproof.checker.recovery.variants import MAX_STEPS, Failure, deployed, played, within_the_allowance
+from clusterproof.checker.results.cell import CellKey
+from clusterproof.checker.results.result import CheckResult
+from clusterproof.checker.results.trace import Trace
+from clusterproof.checker.running.simulation import Simulation
+from clusterproof.checker.search.cluster_simulator.scenarios import Scenario
+from clusterproof.checker.search.cluster_simulator.usual_placements import MAX_PLACEMENTS
+from clusterproof.checker.search.shared.time_left import TimeLeft
+from clusterproof.data_classes import define
+from clusterproof.deadlines import Overdue
+from clusterproof.models.kubernetes.components.effects import Reach
+from clusterproof.models.kubernetes.setup.initial.pod_pools import PodPool, pod_pools
+
+
+def usual_failures(plan: EventPlan, group: WorkloadGroup, may_go_on: Callable[[], bool]) -> list[Failure]:
+    """What the events that move pods break in one placement with the highest scores."""
+    questions = tuple(filter(_depends_on_the_placement, group.questions))
+    if not (questions and plan.has_usual_placement(group)):
+        return []
+    failures = played(plan.altered({PLACEMENT: USUAL}), attrs.evolve(group, questions=questions), may_go_on).failures
+    # Only the search can tell whether a deployment that fails is a finding, or the limit `first-deployment`.
+    return [*failures] if all(each.question for each in failures) else []
+
+
+def _depends_on_the_placement(question: Question) -> bool:
+    return question.effects.reach in (Reach.ONE_WORKLOAD, Reach.ONE_WORKER, Reach.ONE_ZONE)
+
+
+def with_unusual_placements(subject: Subject, result: CheckResult, limit: TimeLeft) -> CheckResult:
+    """The result in which each counterexample says whether it needs a placement that the scores avoid."""
+    comparison = _Comparison(WrittenCluster(subject))
+
+    def marked(trace: Trace) -> Trace:
+        if trace.why is None or not comparison.is_unusual(trace):
+            return trace
+        return attrs.evolve(trace, why=attrs.evolve(trace.why, has_unusual_placement=True))
+
+    if EventPlan.of(subject).has_described_nodes and not was_interrupted() and limit.left() != 0:
+        with suppress(KeyboardInterrupt, Overdue), dropped_when(lambda: limit.left() == 0):
+            properties = (attrs.evolve(one, traces=tuple(map(marked, one.traces))) for one in result.properties)
+            return attrs.evolve(result, properties=tuple(properties))
+    return result
+
+
+@define(eq=False)
+class _Comparison:
+    """Plays the event of a counterexample from several placements."""
+
+    cluster: WrittenCluster
+    _known: dict[tuple[CellKey, str], bool | None] = field(init=False, factory=dict)
+
+    def is_unusual(self, trace: Trace) -> bool:
+        """Whether the same simulations fail in its placement, but pass in all usual ones and in that of a dump.
+
+        This reassures the user, so it is false in any doubt. The failure shows that no rare order of steps is needed.
+        """
+        whole = EventPlan.of(self.cluster.subject).whole
+        request = attrs.evolve(whole.request, settings=trace.run["request"]["settings"])
+        given = Placement.of(request) if PLACEMENT in request.settings else Placement()
+        is_real = given.has_dump or request.settings.get(PLACEMENT) == USUAL
+        if is_real or len(trace.events) != 1 or not (trace.cells and trace.states):
+            return False
+        cell = trace.cells[0]
+        if (written := self._group_of(cell)) is None or self._recovers(written, cell, USUAL) is not True:
+            return False
+        pools = pod_pools(written.group.constants)
+        if any(whole.dumped.of_workload.get(each.name) for each in pools) and not self._recovers(written, cell, DUMP):
+            return False
+        nodes = {each.name: own for each in pools if (own := _first_nodes(trace, each))}
+        return self._recovers(written, cell, str(Placement(further={**given.further, **nodes}))) is False
+
+    def _group_of(self, cell: CellKey) -> WrittenGroup | None:
+        """The largest group with a cell, which is the whole cluster if its workloads compete for capacity."""
+        groups = (each for each in self.cluster.groups_for([cell]) if cell in each.cells)
+        written = max(groups, key=lambda each: len(each.group.workloads), default=None)
+        if written is None or written.group.exceeds_the_model or not written.plan.has_usual_placement(written.group):
+            return None
+        return written
+
+    def _recovers(self, written: WrittenGroup, cell: CellKey, placement: str) -> bool | None:
+        if (cell, placement) not in self._known:
+            questions = tuple(each for each in written.group.questions if cell in written.cells_of(each))
+            plan = written.plan.altered({PLACEMENT: placement, OWN_NODES: "off"})
+            self._known[cell, placement] = _recovers_everywhere(plan, attrs.evolve(written.group, questions=questions))
+        return self._known[cell, placement]
+
+
+def _first_nodes(trace: Trace, pool: PodPool) -> list[str]:
+    return [node for p in pool.pods if (node := trace.states[0].get(f"pods[{p}].node"))]
+
+
+def _recovers_everywhere(plan: EventPlan, group: WorkloadGroup) -> bool | None:
+    """Whether all questions pass in each placement that the settings give; None if these are too many or too large."""
+    preparation = attrs.evolve(within_the_allowance(), first_only=False)
+    all_of = deployed(plan, group, preparation)
+    if all_of is None or preparation.cut or len(all_of.subject.system.initial_states) >= MAX_PLACEMENTS:
+        return None
+    subject, steps = all_of.subject, 0
+    for state in subject.system.initial_states:
+        simulation = Simulation(attrs.evolve(subject, system=attrs.evolve(subject.system, initial=state)))
+        for question in group.questions:
+            for move in moves_on_each_worker(question, simulation.player()):
+                if simulation.broken_by(Scenario((move,))):
+                    return False
+                if simulation.failure or steps + simulation.steps > MAX_STEPS:
+                    return None
+        steps += simulation.steps
+    return True

@@ -1,0 +1,50 @@
+"""The changes for a pod whose volume is on a node, or in a zone, that takes no pods for now."""
+
+from __future__ import annotations
+
+from collections.abc import Iterator
+
+from clusterproof.groups import grouped
+from clusterproof.models.kubernetes.api.topology import ZONE
+from clusterproof.models.kubernetes.components import volumes
+from clusterproof.models.kubernetes.decisions.scheduler import may_run_on
+from clusterproof.models.kubernetes.explain.catalogue.spread import keep_apart
+from clusterproof.models.kubernetes.explain.catalogue.target import Target, Targets
+from clusterproof.models.kubernetes.explain.diagnosis.room import has_local_volume
+from clusterproof.models.kubernetes.explain.diagnosis.workloads import advice, alternative, workload_of
+from clusterproof.models.kubernetes.state import Cluster
+from clusterproof.models.kubernetes.state.names import PodId
+from clusterproof.suggested_changes import SuggestedChange
+from clusterproof.wording import some_of
+
+_NOT_YET_TOGETHER = "the pods already run on different nodes, or their volumes do not exist yet"
+"""A volume does not move, so the rollout of the fix would leave one of two such pods waiting."""
+
+
+def before_other_storage(c: Cluster, targets: Targets, p: PodId, others: tuple[str, ...]) -> tuple[str, ...]:
+    """The changes that keep the kind of storage, and then the others. A database rarely can use shared storage."""
+    workload = workload_of(c.scope, p, c.pods[p].owner)
+    if workload is None or not (changes := [*_with_the_same_storage(c, targets(workload.name), p)]):
+        return others
+    best, *rest = *changes, *map(SuggestedChange.of, others)
+    alternatives = (alternative(each, adds_nodes=each.adds_nodes) for each in rest)
+    return tuple(map(workload.change, (best, *alternatives)))
+
+
+def _with_the_same_storage(c: Cluster, target: Target | None, p: PodId) -> Iterator[SuggestedChange]:
+    pod = c.pods[p]
+    spec, usable = c.scope.template(p, pod.owner).spec, volumes.usable_nodes(c, p, pod)
+    allowed = [n for n, node in c.scope.nodes.items() if may_run_on(spec, node)]
+    reached = [n for n in allowed if all(n in each.nodes for each in usable)]
+    if len(reached) != 1 or reached == allowed or not c.nodes[reached[0]].unschedulable:
+        return
+    (home,) = reached
+    siblings = [each for each in c.pods.values() if each.owner == pod.owner]
+    is_crowded = any(each.node == home for each in siblings)
+    if target and is_crowded and len(siblings) <= len(allowed) and (fix := keep_apart(target)):
+        yield advice(fix.saying(fix.what_to_do, _NOT_YET_TOGETHER))
+    zones = grouped((c.scope.nodes[n].labels.get(ZONE), n) for n in allowed)
+    lone = {nodes[0]: zone for zone, nodes in zones.items() if zone and len(nodes) == 1}
+    if home in lone and not has_local_volume(c, p, pod):  # the drain of each such node has the same flaw and advice
+        text = f"Add a node in each zone that has only one node for these pods: {some_of(sorted(lone.values()))}."
+        yield SuggestedChange(text, adds_nodes=True)

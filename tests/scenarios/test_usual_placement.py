@@ -1,0 +1,86 @@
+"""Runs that begin where the default scheduler puts the pods, and findings that need another placement."""
+
+from __future__ import annotations
+
+from pathlib import Path
+
+import pytest
+from support.harness.commands import run_command, run_on
+from support.kubernetes import dumps
+from support.kubernetes.builder import apart, budget, disk, prefers, workload
+
+from clusterproof.checker.recovery.plan import EventPlan
+from clusterproof.checker.render.itf import read_trace
+
+pytestmark = pytest.mark.usefixtures("in_empty_folder")
+
+CHECK = "check --event upgrade --bound states=500"
+ONLY_SIMULATIONS = "check --event upgrade --bound states=1"
+
+
+def database(replicas, **pod):
+    """Return a StatefulSet with disks, and its budget."""
+    return workload("db", replicas=replicas, pod=pod, kind="StatefulSet", volumeClaimTemplates=[disk()]), budget(
+        "db", maxUnavailable=1
+    )
+
+
+def workers(zones):
+    """Return one worker for each letter, which is its zone."""
+    return [dumps.node(f"n{number}", zone) for number, zone in enumerate(zones, start=1)]
+
+
+@pytest.mark.parametrize("zones", ["aab", "aba", "baa"])
+def test_a_simulation_finds_what_the_usual_placement_breaks(zones):
+    """The scores put two of four disks into the zone with one worker, wherever that worker stands in the file."""
+    ran = run_on(ONLY_SIMULATIONS, *database(4), nodes=workers(zones))
+
+    assert ran.cell("db")["shown"] == "REFUTED"
+    assert not ran.details("placement")
+
+
+def test_its_trace_replays():
+    """A trace that names the usual placement begins in the same state again."""
+    run_on(f"{CHECK} --stop-at-first --out traces", *database(4), nodes=workers("aba"))
+    (trace,) = Path("traces").glob("replicas*.json")
+
+    assert read_trace(trace).run["request"]["settings"]["placement"] == "usual"
+    assert run_command("replay", str(trace)).code == 0
+
+
+def test_the_other_simulations_miss_it(monkeypatch):
+    """Without the usual placement, the same flaw is left to the search on some of these clusters."""
+    monkeypatch.setattr(EventPlan, "has_usual_placement", lambda *_: False)
+
+    assert 3 in (run_on(ONLY_SIMULATIONS, *database(4), nodes=workers(each)).code for each in ("aab", "aba", "baa"))
+
+
+@pytest.mark.parametrize("words", [CHECK, "explore --event upgrade --examples 5 --seed 0"])
+def test_a_placement_that_the_scores_avoid_still_refutes(words):
+    """Three pods usually get three workers, so the finding says that its placement is unusual."""
+    ran = run_on(words, *database(3), nodes=workers("abc"))
+
+    assert (ran.code, ran.diagnostics) == (1, [("error", "unschedulable")])
+    assert ran.details("placement")
+
+
+def test_a_preference_makes_the_placement_usual():
+    """Pods that prefer each other share a worker by the scores."""
+    ran = run_on(CHECK, *database(3, **prefers("db")), nodes=workers("abc"))
+
+    assert (ran.code, ran.details("placement")) == (1, [])
+
+
+@pytest.mark.parametrize(("nodes", "is_unusual"), [(("n1", "n1", "n2"), False), (("n1", "n2", "n3"), True)])
+def test_a_placement_that_a_dump_shows_is_not_unusual(nodes, is_unusual):
+    """The remark is left out if the pods of the dump fail where they are."""
+    pods = [dumps.pod(f"db-{number}", node, owner="StatefulSet") for number, node in enumerate(nodes)]
+    ran = run_on(CHECK, *database(3), *pods, *workers("abc"))
+
+    assert (ran.code, bool(ran.details("placement"))) == (1, is_unusual)
+
+
+@pytest.mark.parametrize(("pod", "zones"), [(apart("db"), "abc"), ({}, "aabb")])
+def test_each_advice_mends_the_drain(pod, zones):
+    """The drain is proved if the pods keep apart, or if each zone has a second worker."""
+    assert run_on("check --event upgrade", *database(3, **pod), nodes=workers(zones)).code == 0
