@@ -16,7 +16,6 @@ from clusterproof.checker.inputs.repository.charts import CHART_FILE
 from clusterproof.checker.inputs.repository.git_sources import checkout, folder_in
 from clusterproof.checker.inputs.repository.globs import files_matching, is_pattern, matches_as_text
 from clusterproof.checker.inputs.repository.helm import Release, render_release, values_in
-from clusterproof.checker.inputs.repository.hooks import as_argo_syncs, is_synced_by_argo
 from clusterproof.checker.inputs.repository.kustomizations import Kustomizations, kustomization_in
 from clusterproof.checker.inputs.repository.kustomize import render_kustomization
 from clusterproof.checker.inputs.repository.overlays import components_in, overlay
@@ -29,6 +28,7 @@ from clusterproof.models.kubernetes.api import Source
 from clusterproof.models.kubernetes.api.omissions import Reason
 from clusterproof.models.kubernetes.api.yaml_nodes import ScalarNode
 from clusterproof.models.kubernetes.manifests.files import SUFFIXES
+from clusterproof.models.kubernetes.manifests.hooks import Operation, as_argo_syncs, is_created
 from clusterproof.models.kubernetes.manifests.patches import merged
 from clusterproof.models.kubernetes.manifests.resources import (
     Resource,
@@ -37,6 +37,7 @@ from clusterproof.models.kubernetes.manifests.resources import (
     with_lines_of,
     with_metadata,
     with_scalars,
+    with_text,
 )
 from clusterproof.wording import listed
 
@@ -95,8 +96,8 @@ class Argo:
                 self._render_source(application, source, into)
             except NotRenderedError as error:  # the other sources may be local
                 into.omitted.append(error.omission(into.unit, application.source))
-            synced = (in_default_namespace(each, namespace) for each in into.resources if is_synced_by_argo(each))
-            new = [as_argo_syncs(each, options) for each in synced]
+            synced = (each for each in into.resources if is_created(each.annotations, Operation.SYNC))
+            new = [_as_synced(in_default_namespace(each, namespace), options) for each in synced]
             replaced = {*map(_identity, new)}  # the last source wins
             into.resources = [*(each for each in earlier if not each.name or _identity(each) not in replaced), *new]
         metadata = application.part("spec", "syncPolicy", "managedNamespaceMetadata")
@@ -221,6 +222,12 @@ def _remote_chart(source: Resource) -> RemoteChart | None:
         return RemoteChart(*map(source.text, ("repoURL", "chart", "targetRevision")))
     repository, _, name = source.text("repoURL").rpartition("/")
     return RemoteChart(repository, name, source.text("targetRevision")) if repository.startswith("oci://") else None
+
+
+def _as_synced(resource: Resource, sync_options: list[str]) -> Resource:
+    for key, text in as_argo_syncs(resource.annotations, sync_options).items():
+        resource = evolve(resource, node=with_text(resource.node, ("metadata", "annotations", key), text))
+    return resource
 
 
 def _identity(resource: Resource) -> tuple[str, ...]:

@@ -17,7 +17,6 @@ from clusterproof.checker.inputs.repository.git_sources import checkout, folder_
 from clusterproof.checker.inputs.repository.globs import is_ignored
 from clusterproof.checker.inputs.repository.helm import Release, render_release
 from clusterproof.checker.inputs.repository.helm_values import Key, assignments, key_of, merged_values, set_value
-from clusterproof.checker.inputs.repository.hooks import HELM_HOOK
 from clusterproof.checker.inputs.repository.kustomizations import Kustomizations
 from clusterproof.checker.inputs.repository.kustomize import post_rendered, render_kustomization
 from clusterproof.checker.inputs.repository.overlays import components_in, overlay
@@ -29,6 +28,7 @@ from clusterproof.checker.inputs.repository.variables import Variables
 from clusterproof.data_classes import frozen
 from clusterproof.models.kubernetes.api.omissions import Reason
 from clusterproof.models.kubernetes.manifests.errors import ManifestError
+from clusterproof.models.kubernetes.manifests.hooks import HELM_HOOK
 from clusterproof.models.kubernetes.manifests.resources import Resource, with_metadata
 from clusterproof.models.kubernetes.manifests.secret_values import SecretValues, decoded
 

@@ -24,7 +24,6 @@ from clusterproof.checker.inputs.repository.charts import (
 )
 from clusterproof.checker.inputs.repository.helm_origins import Templates
 from clusterproof.checker.inputs.repository.helm_values import merged_values
-from clusterproof.checker.inputs.repository.hooks import is_installed_by_helm
 from clusterproof.checker.inputs.repository.isolation.schemas import may_load_more
 from clusterproof.checker.inputs.repository.lookups import looked_up, template_name
 from clusterproof.checker.inputs.repository.memo import digest_of
@@ -36,6 +35,7 @@ from clusterproof.models.kubernetes.api import Source
 from clusterproof.models.kubernetes.api.omissions import Omission, Reason
 from clusterproof.models.kubernetes.manifests.errors import ManifestError
 from clusterproof.models.kubernetes.manifests.files import SUFFIXES
+from clusterproof.models.kubernetes.manifests.hooks import Operation, is_created
 from clusterproof.models.kubernetes.manifests.kinds import READERS
 from clusterproof.models.kubernetes.manifests.resources import Resource, in_default_namespace
 
@@ -205,7 +205,7 @@ def _add_objects(text: str, release: Release, templates: Templates, assembly: As
             into.resources += (
                 in_default_namespace(each, release.namespace)
                 for each in placed
-                if release.keeps_hooks or is_installed_by_helm(each)
+                if release.keeps_hooks or is_created(each.annotations, Operation.INSTALL, Operation.UPGRADE)
             )
             alias, path = template_name(PurePath(template.partition("/")[2]))
             by_template.setdefault((assembly.names.get(alias, alias), path), []).extend(placed)

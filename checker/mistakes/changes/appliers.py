@@ -4,16 +4,23 @@ Sources: helm/helm (pkg/kube/client.go), argoproj/gitops-engine (pkg/sync/sync_t
 fluxcd/pkg (ssa/manager_apply.go), fluxcd/kustomize-controller (reconcile)
 """
 
-import re
 from collections.abc import Iterable, Mapping
 
 from attrs import Factory
 
 from clusterproof.checker.inputs.repository.deployed import Deployed
-from clusterproof.checker.inputs.repository.hooks import ARGO_HOOK, HELM_HOOK, SYNC_OPTIONS
 from clusterproof.checker.inputs.repository.units import Applier, Rendered, Unit
 from clusterproof.data_classes import frozen
 from clusterproof.models.kubernetes.api.written import WrittenObject
+from clusterproof.models.kubernetes.manifests.hooks import (
+    SYNC_OPTIONS,
+    Operation,
+    Phase,
+    Step,
+    is_hook,
+    step_of,
+    words_of,
+)
 from clusterproof.models.kubernetes.manifests.resources import Resource
 
 ARGO, FLUX = "argocd.argoproj.io/", "kustomize.toolkit.fluxcd.io/"
@@ -42,7 +49,7 @@ class Delivery:
     @property
     def is_hook(self) -> bool:
         """Whether each release creates it anew, so that it is neither updated nor pruned."""
-        return HELM_HOOK in self._marks or ARGO_HOOK in self._marks
+        return is_hook(self._marks)
 
     @property
     def resource(self) -> Resource:
@@ -104,8 +111,14 @@ class Delivery:
     @property
     def wave(self) -> int:
         """Its sync wave in Argo CD. A wave is applied when the earlier ones of its unit are healthy."""
-        text = self._marks.get(f"{ARGO}sync-wave", "").strip()
-        return int(text) if self.tool == "argocd" and re.fullmatch(r"[-+]?[0-9]{1,9}", text) else 0
+        step = self.step(Operation.SYNC)
+        return step.weight if step and self.tool == "argocd" else 0
+
+    def step(self, operation: Operation) -> Step | None:
+        """When an operation creates or updates it; None if it does not."""
+        step = step_of(self.written.metadata.annotations, operation)
+        is_hook_of_helm = step is not None and step.phase is not Phase.MAIN
+        return None if is_hook_of_helm and self.deployer.value("spec", operation.value, "disableHooks") else step
 
     def ignores(self, path: str) -> bool:
         """Whether Argo CD may be told to leave a field as it is."""
@@ -123,7 +136,7 @@ class Delivery:
     def _options(self) -> set[str]:
         """The sync options of Argo CD, from the object and from its Application."""
         common = (each.text() for each in self.deployer.items("spec", "syncPolicy", "syncOptions"))
-        return {*common, *map(str.strip, self._marks.get(SYNC_OPTIONS, "").split(","))}
+        return {*common, *words_of(self._marks, SYNC_OPTIONS)}
 
 
 def deliveries(written: Iterable[WrittenObject], folders: Iterable[Deployed]) -> list[Delivery]:

@@ -9,11 +9,11 @@ from functools import cached_property
 
 from clusterproof.checker.inputs.repository.flux import release_name_of
 from clusterproof.checker.inputs.repository.gitops import is_deployer
-from clusterproof.checker.inputs.repository.hooks import SYNC_OPTIONS
 from clusterproof.checker.inputs.repository.units import Rendered
 from clusterproof.checker.mistakes.changes.appliers import FLUX
 from clusterproof.data_classes import frozen
 from clusterproof.models.kubernetes.api.refs import Ref
+from clusterproof.models.kubernetes.manifests.hooks import SYNC_OPTIONS
 from clusterproof.models.kubernetes.manifests.resources import Resource, ref_to
 
 SOURCE_FIELDS = (("sourceRef",), ("chartRef",), ("chart", "spec", "sourceRef"))

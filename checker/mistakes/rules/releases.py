@@ -10,7 +10,7 @@ from clusterproof.models.kubernetes.api import Manifests
 from clusterproof.models.kubernetes.api.refs import PART, Ref
 from clusterproof.models.kubernetes.api.selectors import matches_labels
 from clusterproof.models.kubernetes.api.written import WrittenObject, at, items_of
-from clusterproof.models.kubernetes.manifests.filled_keys import HOOKS
+from clusterproof.models.kubernetes.manifests.hooks import is_hook
 from clusterproof.models.kubernetes.setup.workloads import template_of, workloads_of
 
 _SELECTOR = "spec.selector"
@@ -54,7 +54,7 @@ def fixed_version(facts: ManifestFacts) -> Iterator[Note]:
     """A hook is created anew by each release."""
     for each in facts.manifests.written:
         is_workload = each.key[0] == "apps" and each.kind in ("Deployment", "StatefulSet", "DaemonSet")
-        if is_workload and not each.made_by and not any(hook in each.metadata.annotations for hook in HOOKS):
+        if is_workload and not each.made_by and not is_hook(each.metadata.annotations):
             for path, labels in _fixed_labels(each):
                 found = [key for key, form in _VERSIONS.items() if form.match(str(at(labels, key) or ""))]
                 if found and not (path == _SELECTOR and _tell_apart(found, each, facts.manifests)):

@@ -15,6 +15,7 @@ from clusterproof.models.kubernetes.api.refs import Ref
 from clusterproof.models.kubernetes.api.status import Identity
 from clusterproof.models.kubernetes.api.written import WrittenObject, at, items_of
 from clusterproof.models.kubernetes.manifests.errors import one_line, shortened
+from clusterproof.models.kubernetes.manifests.hooks import is_hook
 from clusterproof.models.kubernetes.manifests.pod_specs import pod_specs
 
 ConfigObject = TypeVar("ConfigObject", ConfigMap, Secret)
@@ -35,7 +36,6 @@ MARKS: Mapping[str, str] = {
 TARGETS = ("spec.secretName", "spec.target.name", "spec.destination.name", "metadata.name")
 """The fields in which a Certificate, ExternalSecret or similar object names its Secret. The first one set wins."""
 
-HOOKS = ("helm.sh/hook", "argocd.argoproj.io/hook")
 _RESOURCES = {"configmaps": "ConfigMap", "secrets": "Secret"}
 _WRITING = ("patch", "update", "*")
 _WORD = re.compile(r"[a-z0-9][-a-z0-9.]*")
@@ -115,7 +115,7 @@ def targets_of(each: WrittenObject) -> Iterator[Identity]:
                 yield from (
                     (kind, namespace, str(name)) for kind in kinds for name in items_of(at(rule, "resourceNames"))
                 )
-    elif each.kind == "Job" and any(hook in each.metadata.annotations for hook in HOOKS):
+    elif each.kind == "Job" and is_hook(each.metadata.annotations):
         for container in items_of(each.value("spec.template.spec.containers")):
             words = _WORD.findall(f"{at(container, 'command')} {at(container, 'args')}")
             yield from ((kind, namespace, word) for word in words for kind in _RESOURCES.values())

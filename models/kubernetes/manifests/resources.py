@@ -65,6 +65,11 @@ class Resource(ParsedDocument):
         return self.text("metadata", "namespace")
 
     @property
+    def annotations(self) -> dict[str, str]:
+        """The annotations as they are written."""
+        return {key: self.text("metadata", "annotations", key) for key in self.keys("metadata", "annotations")}
+
+    @property
     def source(self) -> Source:
         """The file and the first line."""
         return Source(self.file, self.node.line)

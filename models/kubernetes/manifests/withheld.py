@@ -11,7 +11,7 @@ from collections.abc import Mapping
 from typing import Any
 
 from clusterproof.models.kubernetes.manifests.endless_commands import is_server, waits_for_ever
-from clusterproof.models.kubernetes.manifests.filled_keys import HOOKS
+from clusterproof.models.kubernetes.manifests.hooks import is_hook
 from clusterproof.models.kubernetes.manifests.provisioners import parameters_read
 from clusterproof.models.kubernetes.manifests.routes import GATEWAY_ROUTES
 from clusterproof.models.kubernetes.manifests.yaml_tree import Parts
@@ -67,7 +67,7 @@ def digest_of(text: str) -> str:
 
 def without_unread_texts(item: dict[str, Any]) -> dict[str, Any]:
     """A copy of an object with digests for the texts that nothing reads."""
-    kind, is_hook = item["kind"], any(each in item["metadata"].get("annotations", {}) for each in HOOKS)
+    kind, annotations = item["kind"], item["metadata"].get("annotations", {})
     kept: dict[str, Any] = _without_free_text(item)
     if kind in _SPECS_READ and "spec" in item:
         kept["spec"] = _withheld(item["spec"], _SPECS_READ[kind])
@@ -76,7 +76,7 @@ def without_unread_texts(item: dict[str, Any]) -> dict[str, Any]:
         kept["parameters"] = _withheld(item["parameters"], _whole(*read))
     elif kind == "CronJob":
         _withhold_commands(kept["spec"]["jobTemplate"])
-    elif kind == "Job" and not is_hook:  # the command of a hook names the Secrets that it fills
+    elif kind == "Job" and not is_hook(annotations):  # the command of a hook names the Secrets that it fills
         _withhold_commands(kept)
     return kept
 

@@ -5,7 +5,6 @@ from typing import Any
 
 import attrs
 
-from clusterproof.checker.inputs.clusters.facts.hooks import leaves_its_pods
 from clusterproof.checker.inputs.clusters.facts.quotas import remaining_quotas, tight_quotas
 from clusterproof.checker.inputs.clusters.facts.simplifying import Simplifier
 from clusterproof.checker.inputs.clusters.facts.storage import claims_of
@@ -16,6 +15,7 @@ from clusterproof.models.kubernetes.api.jobs import Job
 from clusterproof.models.kubernetes.api.refs import Ref
 from clusterproof.models.kubernetes.api.selectors import matches
 from clusterproof.models.kubernetes.api.storage import PersistentVolume
+from clusterproof.models.kubernetes.manifests.hooks import outlasts_release
 from clusterproof.models.kubernetes.setup.workloads import Workload, selector_of, template_of, workloads_of
 
 
@@ -97,7 +97,7 @@ def _name(each: Any) -> tuple[str, str]:
 
 def _finished_jobs(manifests: api.Manifests) -> Iterator[Job]:
     """Each Job and the last one of each CronJob, reduced to one pod that only runs. It has a TTL unless that stays."""
-    jobs = [(each, leaves_its_pods(each)) for each in manifests.jobs]
+    jobs = [(each, outlasts_release(each.metadata.annotations)) for each in manifests.jobs]
     for each in manifests.cron_jobs:
         last = attrs.evolve(each.job, metadata=attrs.evolve(each.metadata, name=f"{each.metadata.name}-last"))
         jobs.append((last, bool(each.successful_jobs_history_limit) and not each.suspend))

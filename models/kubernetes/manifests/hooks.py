@@ -1,0 +1,113 @@
+"""Reads the annotations of hooks and sync waves: in which step Helm or Argo CD create an object, and if they delete it.
+
+Sources: https://helm.sh/docs/topics/charts_hooks/, https://argo-cd.readthedocs.io/en/stable/user-guide/sync-waves/ and
+https://argo-cd.readthedocs.io/en/stable/user-guide/helm/#helm-hooks
+"""
+
+from __future__ import annotations
+
+from collections.abc import Mapping
+from enum import Enum, IntEnum
+from typing import NamedTuple
+
+from clusterproof.models.kubernetes.api.selectors import parse_int64
+
+Annotations = Mapping[str, str]
+HELM_HOOK, ARGO_HOOK = "helm.sh/hook", "argocd.argoproj.io/hook"
+SYNC_WAVE, SYNC_OPTIONS = "argocd.argoproj.io/sync-wave", "argocd.argoproj.io/sync-options"
+
+
+class Operation(Enum):
+    """What a tool does with a unit. Flux runs Helm, and a HelmRelease has its settings under the first two values."""
+
+    INSTALL = "install"
+    UPGRADE = "upgrade"
+    SYNC = "sync"
+    """Argo CD cannot tell an installation from an upgrade, so it runs Helm's hooks for both."""
+
+
+class Phase(IntEnum):
+    """The parts of an operation. Whatever is no hook belongs to the main one."""
+
+    PRE = 0
+    MAIN = 1
+    POST = 2
+
+
+class Step(NamedTuple):
+    """When an operation creates an object. Equal steps count as simultaneous, because tools break ties differently."""
+
+    phase: Phase
+    weight: int
+
+
+_OF_INSTALL = {"pre-install": Phase.PRE, "crd-install": Phase.MAIN, "post-install": Phase.POST}
+_OF_UPGRADE = {"pre-upgrade": Phase.PRE, "post-upgrade": Phase.POST}
+_OF_HELM = {Operation.INSTALL: _OF_INSTALL, Operation.UPGRADE: _OF_UPGRADE, Operation.SYNC: _OF_INSTALL | _OF_UPGRADE}
+_OF_ARGO = {"PreSync": Phase.PRE, "Sync": Phase.MAIN, "PostSync": Phase.POST}
+"""The hooks of a successful release. The others run on deletion, rollback or failure, or never."""
+
+
+def step_of(annotations: Annotations, operation: Operation) -> Step | None:
+    """The first step in which an operation creates or updates an object; None if it leaves the object out."""
+    hooks, phases = [each.lower() for each in words_of(annotations, HELM_HOOK)], _OF_HELM[operation]
+    weights = words_of(annotations, f"{HELM_HOOK}-weight")
+    if operation is Operation.SYNC:
+        weights = words_of(annotations, SYNC_WAVE) + weights
+        if own := words_of(annotations, ARGO_HOOK):
+            hooks, phases = own, _OF_ARGO
+    elif not hooks:
+        weights = []
+    weight = next((each for each in map(parse_int64, weights) if each is not None), 0)
+    if not hooks:
+        return Step(Phase.MAIN, weight)
+    return min((Step(phases[each], weight) for each in hooks if each in phases), default=None)
+
+
+def is_created(annotations: Annotations, *operations: Operation) -> bool:
+    """Whether one of some operations creates an object."""
+    return any(step_of(annotations, each) for each in operations)
+
+
+def is_hook(annotations: Annotations) -> bool:
+    """Whether an object is a hook of either tool."""
+    return HELM_HOOK in annotations or ARGO_HOOK in annotations
+
+
+def recreating_annotation(annotations: Annotations) -> str:
+    """The annotation that makes each release delete an object and create it again; empty if there is none.
+
+    Sources: https://helm.sh/docs/topics/charts_hooks/#hook-deletion-policies,
+    https://argo-cd.readthedocs.io/en/stable/user-guide/sync-options/#force-sync
+    """
+    defaults = (HELM_HOOK, _OF_UPGRADE, "before-hook-creation"), (ARGO_HOOK, _OF_ARGO, "BeforeHookCreation")
+    for key, phases, policy in defaults:
+        policies = words_of(annotations, f"{key}-delete-policy", policy)
+        if phases.keys() & words_of(annotations, key) and policy in policies:
+            return key
+    return SYNC_OPTIONS if {*words_of(annotations, SYNC_OPTIONS)} >= {"Force=true", "Replace=true"} else ""
+
+
+def outlasts_release(annotations: Annotations) -> bool:
+    """Whether an object exists after a release that has succeeded."""
+    keys = HELM_HOOK, ARGO_HOOK
+    hooks = {each for key in keys for each in words_of(annotations, key)}
+    policies = {each for key in keys for each in words_of(annotations, f"{key}-delete-policy")}
+    runs = not hooks.isdisjoint(_OF_HELM[Operation.SYNC] | _OF_ARGO)
+    return not hooks or (runs and policies.isdisjoint(("hook-succeeded", "HookSucceeded")))
+
+
+def as_argo_syncs(annotations: Annotations, sync_options: list[str]) -> dict[str, str]:
+    """The annotations to change so that they alone say what each sync does. sync_options: those of the Application."""
+    added: dict[str, list[str]] = {}
+    if not words_of(annotations, ARGO_HOOK):
+        hooks = words_of(annotations, HELM_HOOK)
+        added[HELM_HOOK] = [f"{each}-upgrade" for each in ("pre", "post") if f"{each}-install" in hooks]
+    if "Replace=true" in sync_options and "Force=true" in words_of(annotations, SYNC_OPTIONS):
+        added[SYNC_OPTIONS] = ["Replace=true"]
+    return {key: ",".join(dict.fromkeys(words_of(annotations, key) + words)) for key, words in added.items() if words}
+
+
+def words_of(annotations: Annotations, key: str, default: str = "") -> list[str]:
+    """The items of an annotation that is a list with commas."""
+    return [each.strip() for each in annotations.get(key, default).split(",") if each.strip()]
