@@ -11,6 +11,7 @@ from clusterproof.checker.mistakes.notes import Severity
 from clusterproof.checker.mistakes.rule import ManifestFacts, rules_in
 from clusterproof.checker.mistakes.rules import losses, lost_services
 from clusterproof.checker.mistakes.rules.changes import lost_name, refused_update
+from clusterproof.checker.mistakes.rules.order import created_too_late
 from clusterproof.checker.mistakes.rules.reading import missing_backend
 from clusterproof.checker.mistakes.rules.releases import missing_object
 from clusterproof.checker.mistakes.unread import unread_in
@@ -35,6 +36,9 @@ def with_mistakes_of_change(others: Sequence[Mistake], change: Change, request: 
     for rule in rules_in(losses):
         certain = (each for each in rule.notes(facts) if each.severity is not Severity.QUESTION)
         found += (describer.mistake(rule, each, Consequence.WARNS) for each in certain)
+    for note in created_too_late.notes(facts):  # it knows more than the same note on the new version alone
+        late = describer.mistake(created_too_late, note, Consequence.WARNS if note.only_warns else Consequence.FAILS)
+        others = [late, *(each for each in others if (each.code, each.objects) != (late.code, late.objects))]
     others = _with_lost_services(others, facts, describer)
     explained = {(str(each.user), each.lost.name) for each in lost}
     return in_order([*found, *(each for each in others if not _is_explained(each, explained))])

@@ -19,7 +19,7 @@ from clusterproof.checker.mistakes.rules.releases import missing_object
 from clusterproof.checker.mistakes.rules.services import never_answers, wrong_selector
 from clusterproof.checker.mistakes.rules.table import OF_ONE_VERSION
 from clusterproof.checker.mistakes.unread import unread_in
-from clusterproof.checker.results.mistake import VALIDATION_CODES, Consequence, Mistake
+from clusterproof.checker.results.mistake import ORDER_CODES, VALIDATION_CODES, Consequence, Mistake
 from clusterproof.models.kubernetes.api import Manifests
 from clusterproof.models.kubernetes.api.manifests import Selection, is_workload
 from clusterproof.models.kubernetes.api.refs import ADDRESS, PART, Ref
@@ -106,8 +106,8 @@ def _dependencies(manifests: Manifests, request: Request) -> Dependencies:
 
 
 def _consequence(note: Note, facts: ManifestFacts) -> Consequence:
-    """Only a refused object, or a Service or a route that certainly never answers, fails a check."""
-    if note.rule in VALIDATION_CODES:
+    """A check fails only for a refused object, a stuck installation, or a Service or a route that never answers."""
+    if note.rule in (*VALIDATION_CODES, *ORDER_CODES):
         return Consequence.WARNS if note.only_warns else Consequence.FAILS
     if note.rule == missing_object.name:  # the user may create it by hand
         return Consequence.LIMITS

@@ -264,6 +264,27 @@ def test_a_chart_is_compared_as_an_upgrade(condition: str, expected: list[str]) 
     assert mistakes_of(run([], "-f 2/shop --from 1/shop")) == expected
 
 
+@pytest.mark.skipif(not shutil.which("helm"), reason="needs helm")
+@pytest.mark.parametrize("command", ["check --cores=1", "drill"])
+def test_a_stuck_installation_fails_unless_it_is_accepted_or_may_be_old(command: str) -> None:
+    """A baseline from before 0.8 cannot tell whether the mistake is new."""
+
+    def code(hook: str, *options: str) -> int:
+        migration = with_metadata(job(pod={"serviceAccountName": "shop-web"}), annotations={"helm.sh/hook": hook})
+        for each in (WEB, ACCOUNT, migration):
+            Path(f"shop/templates/{each['kind']}.yaml").write_text(json.dumps(each, indent=1))
+        return main([*command.split(), "-f", "shop", "--event=container-crash", *options])
+
+    Path("shop/templates").mkdir(parents=True)
+    Path("shop/Chart.yaml").write_text("apiVersion: v2\nname: shop\nversion: 1.0.0\ndependencies: []\n")
+    assert code("post-install", "--json=new.json") == 0
+    Path("old.json").write_text(Path("new.json").read_text().replace('"ordered"', '"other"'))
+
+    assert code("pre-install", "--baseline=new.json", "--json=known.json") == 1
+    assert code("pre-install", "--baseline=new.json", "--accept=migrate:created-too-late") == 0
+    assert [code("pre-install", f"--baseline={each}.json") for each in ("old", "known")] == [0, 0]
+
+
 def test_a_baseline_knows_them() -> None:
     """An old mistake fails nothing, a new one does, and a mended one is named."""
     run([WEB, TYPO])

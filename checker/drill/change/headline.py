@@ -13,7 +13,7 @@ from clusterproof.checker.inputs.clusters.events.catalogue import CHANGE
 from clusterproof.checker.inputs.clusters.facts.named_objects import pods_in
 from clusterproof.checker.mistakes.wording import some_names
 from clusterproof.checker.reports.conclusion.answers import alerts, findings
-from clusterproof.checker.results.mistake import VALIDATION_CODES
+from clusterproof.checker.results.mistake import ORDER_CODES, VALIDATION_CODES
 from clusterproof.data_classes import frozen
 from clusterproof.models.kubernetes.api.refs import Ref
 from clusterproof.models.kubernetes.manifests.kinds import READERS
@@ -76,7 +76,7 @@ def tried_in(found: ChangeResult) -> Tried:
         unvalidated=[*(ref for ref in own if ref not in validated), *change.unread, *change.uncompared],
         may_be_refused=bool(rules & {"refused-update", *VALIDATION_CODES} or change.new.invalid_beside(change.old)),
         has_names=bool(change.deleted) or not naming.isdisjoint(sent),
-        may_lose_names=not rules.isdisjoint({"lost-name", "missing-backend", "missing-object"}),
+        may_lose_names=not rules.isdisjoint({"lost-name", "missing-backend", "missing-object", *ORDER_CODES}),
         rollouts=[*_rollouts(found, invalid.intersection(sent))],
     )
 

@@ -14,7 +14,6 @@ from clusterproof.checker.mistakes.notes import Note, Severity
 from clusterproof.checker.reports.conclusion.answers import Answer, all_findings
 from clusterproof.checker.reports.conclusion.baseline import Baseline, with_known
 from clusterproof.checker.reports.conclusion.pairing import paired
-from clusterproof.checker.results.mistake import VALIDATION_CODES
 from clusterproof.groups import grouped
 from clusterproof.models.kubernetes.setup.workloads import bare_name
 
@@ -28,7 +27,7 @@ def since_baseline(result: DrillResult, baseline: Baseline) -> DrillResult:
         rules = {each.rule for each in result.notes}
         answers = [_known(each) if each.name in rules else each for each in answers]
     new = [] if baseline.warnings is None else new_notes(result.notes, baseline.warnings)
-    new = [each for each in new if baseline.is_validated or each.rule not in VALIDATION_CODES]
+    new = [each for each in new if each.rule not in baseline.unsought]
     return with_news(attrs.evolve(result, answers=answers), new, baseline.refused)
 
 

@@ -168,9 +168,11 @@ class ChangePlan:
         ]
         own = notes_of_change(attrs.evolve(plan.facts, change=self.change, lost=self.lost, rows=rows))
         explained = {(each.objects[0], each.objects[1].name) for each in own if each.rule == "lost-name"}
+        repeated = {(each.rule, each.objects) for each in own}
         notes = [
             each
             for each in ordinary.notes
+            if (each.rule, each.objects) not in repeated
             if each.rule != "missing-backend" or not _is_resolved(each, explained, self.change.after)
         ]
         result = plan.with_notes(attrs.evolve(result, answers=[*applied, *answers], notes=notes), own)

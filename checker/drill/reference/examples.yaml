@@ -191,7 +191,9 @@ no-answer:
 # --- rules about changes
 
 refused-update:
-  explanation: The change edits an immutable field. A Job counts only if a tool keeps it in the cluster.
+  explanation: >-
+    The change edits an immutable field. A Job counts only if a tool keeps it in the cluster.
+    It is a question if an earlier hook of the same unit has the right to delete the object.
   before: {}
   service: {spec: {clusterIP: None}}
 lost-name:
@@ -729,6 +731,14 @@ missing-object:
     create it. Or it is in another namespace, because only one of the two names a namespace.
   workload: {metadata: {labels: {app.kubernetes.io/instance: shop}}}
   pod: {serviceAccountName: shop-web}
+created-too-late:
+  explanation: >-
+    Helm, Flux or Argo CD waits for pods that need an object of a later hook or sync wave.
+    It only warns if an earlier release may have left the object, or if the wait is not certain.
+  workload: {metadata: {annotations: {argocd.argoproj.io/sync-wave: "-1"}}}
+  pod: {serviceAccountName: web}
+  objects:
+    - {apiVersion: v1, kind: ServiceAccount, metadata: {name: web}}
 fixed-version:
   explanation: >-
     The selector or a claim template has the label helm.sh/chart, chart or app.kubernetes.io/version with a version.

@@ -18,6 +18,7 @@ from clusterproof.checker.drill.result import DrillResult
 from clusterproof.checker.inputs.clusters.facts.dependencies.dependency import Dependency
 from clusterproof.checker.inputs.clusters.values_to_set import values_to_set
 from clusterproof.checker.reports.conclusion.answers import all_findings
+from clusterproof.checker.results.mistake import SOUGHT_CODES
 from clusterproof.groups import grouped
 from clusterproof.models.kubernetes.api.refs import Ref
 from clusterproof.models.kubernetes.api.written import WrittenObject
@@ -43,7 +44,7 @@ def json_report(result: DrillResult) -> dict[str, Any]:
             *(sentences(*group) for group in joined(result.notes)),
         ],
         "warnings": [*map(note_json, result.notes)],
-        "validated": True,  # a baseline without it cannot tell which invalid fields are new
+        **dict.fromkeys(SOUGHT_CODES, True),
         "shortage": " ".join(says(*group) for group in joined(result.notes) if group[0].rule == "no-capacity"),
         "findings": [finding.to_json() for finding in all_findings(result.answers)],
         "causes": _causes(result),

@@ -24,7 +24,7 @@ from clusterproof.checker.drill.rules.facts import Facts
 from clusterproof.checker.mistakes.notes import Note, Severity
 from clusterproof.checker.mistakes.rule import Rule, rules_in
 from clusterproof.checker.mistakes.rules import changes as refusals
-from clusterproof.checker.mistakes.rules import losses
+from clusterproof.checker.mistakes.rules import losses, order
 from clusterproof.checker.mistakes.rules.table import OF_ONE_VERSION
 
 _MODULES = (
@@ -81,5 +81,5 @@ def notes_of(facts: Facts) -> list[Note]:
 
 def notes_of_change(facts: Facts) -> list[Note]:
     """The notes of the rules that compare two versions."""
-    comparing = rules_in(refusals, losses, changes)
+    comparing = rules_in(refusals, losses, changes, order)
     return [note for each in RULES.values() if each in comparing for note in each.notes(facts)]

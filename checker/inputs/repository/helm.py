@@ -166,7 +166,7 @@ def _printed(workspace: Workspace, command: Sequence[str], release: Release, ass
         options = ["--is-upgrade"] if revision > 1 else []
         _set_revision(assembly, revision)
         inputs = hashlib.sha256(repr((files, revision, arguments)).encode()).hexdigest()
-        into.releases.append(HelmCall(name=name, chart=chart, traits=traits, inputs=inputs))
+        into.releases.append(HelmCall(name=name, chart=chart, traits=traits, inputs=inputs, is_upgrade=revision > 1))
         return workspace.run_once(inputs, [*command, *options, *arguments], folder)
 
     if name not in workspace.settings.upgrades:

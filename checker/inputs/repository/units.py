@@ -127,6 +127,7 @@ class HelmCall:
     traits: ChartTraits
     inputs: str
     """A checksum of the chart, the values and the options."""
+    is_upgrade: bool = False
 
 
 @frozen(kw_only=True)

@@ -9,11 +9,16 @@ from collections.abc import Iterable, Mapping
 from attrs import Factory
 
 from clusterproof.checker.inputs.repository.deployed import Deployed
+from clusterproof.checker.inputs.repository.ignored_fields import ignored_fields
 from clusterproof.checker.inputs.repository.units import Applier, Rendered, Unit
 from clusterproof.data_classes import frozen
+from clusterproof.models.kubernetes.api.setters import FieldPath
 from clusterproof.models.kubernetes.api.written import WrittenObject
 from clusterproof.models.kubernetes.manifests.hooks import (
+    ARGO_HOOK,
+    HELM_HOOK,
     SYNC_OPTIONS,
+    SYNC_WAVE,
     Operation,
     Phase,
     Step,
@@ -120,13 +125,21 @@ class Delivery:
         is_hook_of_helm = step is not None and step.phase is not Phase.MAIN
         return None if is_hook_of_helm and self.deployer.value("spec", operation.value, "disableHooks") else step
 
-    def ignores(self, path: str) -> bool:
-        """Whether Argo CD may be told to leave a field as it is."""
-        name = path.rpartition(".")[2]
-        rules = (
-            each for each in self.deployer.items("spec", "ignoreDifferences") if each.text("kind") == self.written.kind
-        )
-        return any(name in str(each.value()) for each in rules)
+    @property
+    def operations(self) -> list[Operation]:
+        """Those that may follow its hooks and waves. Without a deployer, its annotations show the tool."""
+        if self.deployer.kind:
+            by_helm, by_argo = self.tool == "flux-helm", self.tool == "argocd"
+        else:
+            by_helm, by_argo = HELM_HOOK in self._marks, ARGO_HOOK in self._marks or SYNC_WAVE in self._marks
+        return [each for each in Operation if (by_argo if each is Operation.SYNC else by_helm)]
+
+    def ignores(self, path: str, changed: Iterable[FieldPath], *, or_may: bool = False) -> bool:
+        """Whether Argo CD applies none of the changes in a field. or_may: also count the rules that are not read."""
+        ignored = [each for each in ignored_fields(self.deployer, self.resource) if each.is_exact or or_may]
+        field = tuple(path.split("."))
+        parts = [each for each in changed if each[: len(field)] == field] or [field]
+        return all(any(each.contains(part) for each in ignored) for part in parts)
 
     @property
     def _marks(self) -> Mapping[str, str]:

@@ -230,9 +230,9 @@ def _refused(
     """The refusals of updates that a tool really sends."""
     before = attrs.evolve(before, written=tuple(each for each in before.written if Ref.to(each) in updated))
     for each in refused_updates(before, after, version):
-        delivery = side.objects[Ref.to(each.new)]
-        differs = overlaps(tuple(each.path.split(".")), updated[Ref.to(each.new)])  # and not only by chance
-        if differs and delivery.is_updated and not (each.new.made_by or delivery.ignores(each.path)):
+        delivery, changed = side.objects[Ref.to(each.new)], updated[Ref.to(each.new)]
+        differs = overlaps(tuple(each.path.split(".")), changed)  # and not only by chance
+        if differs and delivery.is_updated and not (each.new.made_by or delivery.ignores(each.path, changed)):
             yield each
 
 

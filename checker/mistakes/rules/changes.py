@@ -2,8 +2,11 @@
 
 from collections.abc import Iterator
 
+from attrs import evolve
+
 from clusterproof.checker.mistakes.changes.appliers import Delivery
 from clusterproof.checker.mistakes.changes.comparison import Change
+from clusterproof.checker.mistakes.changes.deleting_hooks import deleting_hook
 from clusterproof.checker.mistakes.notes import Basis, Note, note_on
 from clusterproof.checker.mistakes.rule import ManifestFacts, error
 from clusterproof.models.kubernetes.api.refs import PART, Ref
@@ -19,7 +22,7 @@ def note_on_field(update: RefusedUpdate, written: WrittenObject, case: str = "")
         Ref(PART, update.path),
         source=written.place(update.path),
         case=case,
-        origin=Basis.ASSUMED if case in ("job", "strategy") else Basis.READ,
+        origin=Basis.ASSUMED if case in ("job", "strategy", "hook", "ignored") else Basis.READ,
         instead=update.instead,
     )
 
@@ -41,6 +44,8 @@ _WITH_DATA = ("PersistentVolume", "PersistentVolumeClaim")
         "volume": _CANNOT_CHANGE,
         "instead": "The API server refuses the update of {0:kind}, because {1} cannot be changed like this.",
         "job": "{0:Is|Are} {0:kind} deleted before each release? Otherwise the API server refuses the change of {1}.",
+        "hook": "Does the hook {hook:kind} delete {0:kind} first? Otherwise the API server refuses the change of {1}.",
+        "ignored": "Does ignoreDifferences cover the change of {1} in {0:kind}? Otherwise the API server refuses it.",
         "strategy": "{0:Is|Are} {0:kind} applied on the server, as by Helm 4 and Flux? Then the default rollingUpdate "
         "stays, and the API server refuses the change of {1}.",
     },
@@ -50,22 +55,31 @@ _WITH_DATA = ("PersistentVolume", "PersistentVolumeClaim")
         "delete its data.",
         "instead": "Write {instead}.",
         "job": "[[If not, write {instead}.]]",
+        "hook": "If not, keep the old value.",
+        "ignored": "If not, keep the old value.",
         "strategy": "[[If so, {instead}.]]",
     },
 )
 def refused_update(facts: ManifestFacts) -> Iterator[Note]:
     """A Job counts only if a tool keeps it in the cluster."""
-    for each in facts.change.refused if facts.change else ():
-        assert facts.change is not None
-        is_open = (
-            each.new.kind == "Job"
-            and not each.old.is_stored
-            and may_be_gone(facts.change.old.objects[Ref.to(each.old)])
-        )
-        plain = "volume" if each.new.kind in _WITH_DATA else ""
-        yield note_on_field(each, each.new, "job" if is_open else "instead" if each.instead else plain)
-    for each in _refused_on_the_server(facts.change) if facts.change else ():
-        yield note_on_field(each, each.new, "strategy")
+    if change := facts.change:
+        yield from (_note_on_refusal(each, change) for each in change.refused)
+        yield from (note_on_field(each, each.new, "strategy") for each in _refused_on_the_server(change))
+
+
+def _note_on_refusal(update: RefusedUpdate, change: Change) -> Note:
+    ref = Ref.to(update.new)
+    if hook := deleting_hook(ref, change.new):
+        return evolve(note_on_field(update, update.new, "hook"), data={"hook": hook})
+    if ref.kind == "Job" and not update.old.is_stored and may_be_gone(change.old.objects[ref]):
+        case = "job"
+    elif change.new.objects[ref].ignores(update.path, change.updated[ref], or_may=True):
+        case = "ignored"
+    elif update.instead:
+        case = "instead"
+    else:
+        case = "volume" if ref.kind in _WITH_DATA else ""
+    return note_on_field(update, update.new, case)
 
 
 def _refused_on_the_server(change: Change) -> Iterator[RefusedUpdate]:

@@ -6,6 +6,7 @@ from clusterproof.checker.mistakes.rule import ManifestFacts, Rule, rules_in
 from clusterproof.checker.mistakes.rules import (
     certificates,
     cold_starts,
+    order,
     policies,
     ports,
     reading,
@@ -16,5 +17,5 @@ from clusterproof.checker.mistakes.rules import (
 )
 
 OF_ONE_VERSION: Sequence[Rule[ManifestFacts]] = rules_in(
-    certificates, selectors, policies, validation, reading, resources, releases, ports, cold_starts
+    certificates, selectors, policies, validation, reading, resources, releases, ports, cold_starts, order
 )

@@ -17,7 +17,7 @@ from clusterproof.checker.reports.conclusion.answers import Answer, AnswerKey, a
 from clusterproof.checker.reports.conclusion.pairing import paired
 from clusterproof.checker.reports.diagnostics.comment import Item, Summary, item_of
 from clusterproof.checker.results.cell import CellKey
-from clusterproof.checker.results.mistake import Consequence, MistakeKey
+from clusterproof.checker.results.mistake import SOUGHT_CODES, Consequence, MistakeKey
 from clusterproof.checker.results.verdict import Verdict
 from clusterproof.data_classes import frozen
 from clusterproof.wording import counted
@@ -40,8 +40,8 @@ class Baseline:
     findings: EarlierFindings = Factory(dict)
     warnings: Sequence[tuple[str, Sequence[str]]] | None = ()
     """The rule and the objects of each note of a drill; None if the release that wrote the file had no rules."""
-    is_validated: bool = True
-    """Whether the run that wrote the file has compared the objects with the schema of Kubernetes."""
+    unsought: Collection[str] = ()
+    """The codes of the mistakes that the release which wrote the file did not know."""
     refused: Sequence[tuple[str, str]] = ()
     """The kind and name of each object that Kubernetes would refuse."""
     refuted: Collection[CellKey] | None = None
@@ -81,7 +81,7 @@ def read_baseline(paths: Iterable[str]) -> Baseline:
         refuted={cell for each in tables for cell in each} if tables else None,
         findings={key: each for part in parts for key, each in part.findings.items()},
         warnings=[each for part in parts for each in part.warnings or ()] if has_warnings else None,
-        is_validated=all(part.is_validated for part in parts),
+        unsought={code for part in parts for code in part.unsought},
         refused=[each for part in parts for each in part.refused],
     )
 
@@ -110,7 +110,7 @@ def _baseline(top: Reader) -> Baseline:
     return Baseline(
         findings={each.key: each for each in map(_finding, top.inners("findings"))},
         warnings=None if warnings is None else [(each.text("rule"), each.texts("objects")) for each in warnings],
-        is_validated="validated" in top,
+        unsought=[code for key, codes in SOUGHT_CODES.items() if key not in top for code in codes],
         refused=[(each.text("kind"), each.text("name")) for each in omitted if each.text("reason") == "refused"],
         refuted=_refuted_cells(top) if "cells" in top else None,
         mistakes=[*_mistakes(top)] if "mistakes" in top else None,

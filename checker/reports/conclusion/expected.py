@@ -26,7 +26,7 @@ from clusterproof.checker.reports.conclusion.reason import Reason
 from clusterproof.checker.reports.conclusion.verdict_answers import objects_of
 from clusterproof.checker.reports.diagnostics.comment import Summary
 from clusterproof.checker.results.cell import CellKey
-from clusterproof.checker.results.mistake import VALIDATION_CODES, Consequence, MistakeKey
+from clusterproof.checker.results.mistake import Consequence, MistakeKey
 from clusterproof.checker.results.result import CheckResult, PropertyResult
 from clusterproof.checker.results.verdict import FailOn
 from clusterproof.data_classes import frozen
@@ -102,8 +102,8 @@ class ExpectedFindings:
     """The Omissions for the bad objects that it had, too."""
     mistakes: Collection[MistakeKey] | None = ()
     """As `Baseline.mistakes`."""
-    is_validated: bool = True
-    """As `Baseline.is_validated`."""
+    unsought: Collection[str] = ()
+    """As `Baseline.unsought`."""
 
     def marked(self, answers: Iterable[Answer]) -> list[Answer]:
         """Mark the expected findings as accepted or known."""
@@ -116,7 +116,7 @@ class ExpectedFindings:
         earlier = in_cells(self.earlier, self.refuted_earlier, answers)
         marked = evolve(self, earlier=earlier).marked(answers)
         answered = [Answered(answer, each.result) for answer, each in zip(marked, found, strict=True)]
-        mistakes = judged_mistakes(subject.mistakes or (), self.accepted, self.mistakes, is_validated=self.is_validated)
+        mistakes = judged_mistakes(subject.mistakes or (), self.accepted, self.mistakes, unsought=self.unsought)
         return JudgedResult(
             result=result, answered=answered, earlier=earlier, mistakes=mistakes, accepted=self.accepted
         )
@@ -128,7 +128,7 @@ class ExpectedFindings:
         is_vague = self.refuted_earlier is None and any(each.after and each.state == "known" for each in answers)
         footer = _WITHOUT_TABLE if is_vague else ""
         warned = {each.name for each in answers if each.state == "warning"}
-        if (self.mistakes is None and warned) or (not self.is_validated and warned.intersection(VALIDATION_CODES)):
+        if (self.mistakes is None and warned) or warned.intersection(self.unsought):
             footer = f"{footer} {_WITHOUT_MISTAKES}".lstrip()
         return differences(answers, self.earlier, self.baseline, complete=complete, footer=footer)
 
@@ -149,7 +149,7 @@ def expected_findings(
         earlier=earlier.findings,
         refuted_earlier=earlier.refuted,
         mistakes=earlier.mistakes,
-        is_validated=earlier.is_validated,
+        unsought=earlier.unsought,
         baseline=options.baseline,
     )
 

@@ -11,7 +11,7 @@ from clusterproof.checker.reports.conclusion.acceptance import Accepted, with_ac
 from clusterproof.checker.reports.conclusion.answers import Answer, State
 from clusterproof.checker.reports.conclusion.pairing import paired
 from clusterproof.checker.reports.repository import in_repository
-from clusterproof.checker.results.mistake import VALIDATION_CODES, Consequence, Mistake, MistakeKey
+from clusterproof.checker.results.mistake import Consequence, Mistake, MistakeKey
 
 _STATES: dict[Consequence, State] = {
     Consequence.FAILS: "finding",
@@ -52,12 +52,12 @@ def judged_mistakes(
     accepted: Sequence[Accepted],
     earlier: Collection[MistakeKey] | None = (),
     *,
-    is_validated: bool = True,
+    unsought: Collection[str] = (),
 ) -> list[JudgedMistake]:
-    """Mark the accepted and the known mistakes. earlier, is_validated: as in `Baseline`."""
+    """Mark the accepted and the known mistakes. earlier, unsought: as in `Baseline`."""
 
     def is_unsought(mistake: Mistake) -> bool:
-        return earlier is None or (not is_validated and mistake.code in VALIDATION_CODES)
+        return earlier is None or mistake.code in unsought
 
     keys = [evolve(each, consequence=Consequence.WARNS).key if is_unsought(each) else each.key for each in mistakes]
     judged, known = [], paired(earlier or (), keys)

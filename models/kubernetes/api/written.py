@@ -7,7 +7,7 @@ from collections.abc import Iterator, Mapping, Sequence
 from contextlib import suppress
 from types import MappingProxyType
 
-from attrs import Factory
+from attrs import Factory, evolve
 
 from clusterproof.data_classes import frozen
 from clusterproof.models.kubernetes.api.metadata import ObjectMeta, Source
@@ -60,6 +60,8 @@ class WrittenObject:
     """Whether the object comes from a cluster."""
     made_by: str = ""
     """The name of the custom object, if this object is in no file and an operator is assumed to create it."""
+    namesakes: tuple[WrittenObject, ...] = ()
+    """The other objects with its key, which are not used."""
 
     @property
     def key(self) -> ObjectKey:
@@ -71,6 +73,10 @@ class WrittenObject:
         """The plain value of a field such as `spec.selector`, None if it is missing."""
         found = self._entry(path)
         return None if found is None else plain(found.node, defaults)
+
+    def with_namesake(self, other: WrittenObject) -> WrittenObject:
+        """The same object, used in place of another one with its key."""
+        return evolve(self, namesakes=(*self.namesakes, *other.namesakes, evolve(other, namesakes=())))
 
     def has(self, path: str) -> bool:
         """Whether a field is written, even as null."""

@@ -20,17 +20,34 @@ def account_of(spec: PodSpec, namespace: str) -> Ref:
     return Ref("ServiceAccount", next(named, "default"), namespace)
 
 
-def accounts_with(written: Iterable[WrittenObject], is_wanted: Callable[[object], bool]) -> Iterator[Ref]:
-    """Each ServiceAccount that is bound to a role with a wanted rule."""
+def accounts_with(
+    written: Iterable[WrittenObject], is_wanted: Callable[[object], bool], built_in: Iterable[str] = ()
+) -> Iterator[Ref]:
+    """Each ServiceAccount that is bound to a role with a wanted rule, or to one of some built-in ClusterRoles."""
     objects = [each for each in written if each.key[0] == RBAC]
     roles = (each for each in objects if any(map(is_wanted, items_of(each.value("rules")))))
     wanted = [_role(each.kind, each.metadata.name, each) for each in roles]
+    wanted += (("ClusterRole", name, "") for name in built_in)
     for binding in objects:
         if _role(binding.value("roleRef.kind"), binding.value("roleRef.name"), binding) in wanted:
             for each in items_of(binding.value("subjects")):
                 if at(each, "kind") == "ServiceAccount":
                     namespace = str(at(each, "namespace") or binding.metadata.namespace)
                     yield Ref("ServiceAccount", str(at(each, "name")), namespace)
+
+
+def accounts_that_may_delete(target: WrittenObject, written: Iterable[WrittenObject]) -> Iterator[Ref]:
+    """Each ServiceAccount with the right to delete one object."""
+    group, kind, namespace, name = target.key
+    resource = kind.lower() + ("es" if kind.endswith("s") else "s")
+
+    def is_wanted(rule: object) -> bool:
+        has_group = any(each in ("*", group) for each in items_of(at(rule, "apiGroups")))
+        has_name = name in (items_of(at(rule, "resourceNames")) or [name])
+        return has_group and has_name and allows(rule, verbs=("delete", "deletecollection"), resource=resource)
+
+    near = (each for each in written if each.kind != "RoleBinding" or each.metadata.namespace == namespace)
+    return accounts_with(near, is_wanted, built_in=("admin", "cluster-admin", "edit"))
 
 
 def pods_may_create(applied: Sequence[Manifests], resource: str) -> bool:

@@ -39,7 +39,7 @@ def named_by_containers(
     for name, workload in workloads.items():
         namespace = workload.metadata.namespace
         for configuration in configurations.of(workload):
-            for each in _command_dependencies(name, configuration, hosts, namespace):
+            for each in command_dependencies(name, configuration, hosts, namespace):
                 if each.is_certain or (with_guesses and each.service not in own[name]):
                     yield each
             if with_guesses:
@@ -47,7 +47,7 @@ def named_by_containers(
     yield from settings.dependencies()
 
 
-def _command_dependencies(
+def command_dependencies(
     workload: str, configuration: Configuration, hosts: Hosts, namespace: str
 ) -> Iterator[Dependency]:
     """The Services that the probes and the command of a container connect to."""
