@@ -41,7 +41,7 @@ class Toleration:
 
     key: str = ""
     operator: str = "Equal"
-    """Equal or Exists."""
+    """Equal or Exists; in a dump also Gt or Lt."""
     value: str = ""
     effect: str = ""
     toleration_seconds: int | None = None

@@ -6,10 +6,13 @@ https://kubernetes.io/docs/concepts/scheduling-eviction/taint-and-toleration/
 
 from __future__ import annotations
 
+import re
 from collections.abc import Collection, Iterable, Sequence
 
 from clusterproof.models.kubernetes.api import Taint, Toleration
+from clusterproof.models.kubernetes.api.selectors import parse_int64
 
+_DECIMAL = re.compile(r"0|-?[1-9][0-9]*")
 SCHEDULING_EFFECTS = ("NoSchedule", "NoExecute")
 """The effects that keep a pod off a node; PreferNoSchedule is a score.
 
@@ -31,6 +34,10 @@ def tolerates_taint(toleration: Toleration, taint: Taint) -> bool:
             return toleration.value == taint.value
         case "Exists":
             return True
+        case "Gt" | "Lt" if _DECIMAL.fullmatch(taint.value):
+            actual, bound = parse_int64(taint.value), parse_int64(toleration.value)
+            if actual is not None and bound is not None:
+                return actual > bound if toleration.operator == "Gt" else actual < bound
     return False
 
 

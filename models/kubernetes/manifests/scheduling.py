@@ -144,9 +144,15 @@ def read_tolerations(spec: Fields) -> tuple[Toleration, ...]:
 
 
 def _read_toleration(fields: Fields) -> Toleration:
+    operator = fields.text("operator", "")
+    if operator not in ("Gt", "Lt"):
+        operator = fields.choice("operator", ("Equal", "Exists"), "Equal")
+    elif fields.document.kubernetes_version:  # the cluster of a stored object has accepted it
+        gate = "the feature gate TaintTolerationComparisonOperators, which is off by default"
+        fields.fail("operator", f"{operator} needs {gate}; write Equal or Exists")
     toleration = Toleration(
         key=LABEL_KEY.optional(fields, "key"),
-        operator=fields.choice("operator", ("Equal", "Exists"), "Equal"),
+        operator=operator,
         value=LABEL_VALUE.optional(fields, "value"),
         effect=fields.choice("effect", EFFECTS, ""),
         toleration_seconds=fields.seconds("tolerationSeconds", None),

@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 import pytest
+from support.kubernetes.builder import read, with_metadata, workload
 
 from clusterproof.models.kubernetes.api import (
     LabelSelector,
@@ -11,10 +12,12 @@ from clusterproof.models.kubernetes.api import (
     PodSpec,
     PreferredSchedulingTerm,
     Requirement,
+    Taint,
     Toleration,
     TopologySpreadConstraint,
     WeightedPodAffinityTerm,
 )
+from clusterproof.models.kubernetes.decisions.tolerations import tolerates_taint
 from clusterproof.models.kubernetes.manifests import ManifestError
 
 
@@ -283,3 +286,14 @@ def test_a_certain_refusal_is_no_assumption(pod_of, field: str) -> None:
     """Every API server refuses a Deployment with one of these fields, so no proof may assume that its pods start."""
     with pytest.raises(ManifestError, match=field.partition(":")[0]):
         pod_of(field)
+
+
+def test_only_a_stored_toleration_may_compare_numbers():
+    """A manifest is refused with the name of the feature gate, and a dump shows that the gate is on."""
+    web = workload(pod={"tolerations": [{"key": "level", "operator": "Gt", "value": "5"}]})
+    with pytest.raises(ManifestError, match="TaintTolerationComparisonOperators"):
+        read(web)
+
+    (toleration,) = read(with_metadata(web, uid="1")).deployments[0].template.spec.tolerations
+    taints = (Taint(key="level", value=each, effect="NoSchedule") for each in ("10", "5", "06", "high"))
+    assert [each.value for each in taints if tolerates_taint(toleration, each)] == ["10"]
