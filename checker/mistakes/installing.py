@@ -8,7 +8,7 @@ from attrs import evolve
 
 from clusterproof.checker.inputs.clusters.facts.dependencies.configuration import Configurations
 from clusterproof.checker.inputs.clusters.facts.dependencies.containers import command_dependencies
-from clusterproof.checker.inputs.clusters.facts.dependencies.dependency import Purpose
+from clusterproof.checker.inputs.clusters.facts.dependencies.dependency import Origin, Purpose
 from clusterproof.checker.inputs.clusters.facts.dependencies.hosts import Hosts
 from clusterproof.checker.inputs.clusters.facts.named_objects import named_by, needed_by, pods_in
 from clusterproof.checker.inputs.clusters.facts.permissions import pods_may_create
@@ -42,13 +42,13 @@ class Installation:
         namespace, is_job = owner.metadata.namespace, owner.kind in ("Job", "Pod")
         certain, guessed = needed_by(self.pods[Ref.to(owner)], owner), list[Ref]()
         for container in self._configurations.of(owner):
-            has_to_finish = is_job or container.runs_to_completion
-            for call in command_dependencies("", container, self._hosts, namespace):
-                holds_up = call.purpose is Purpose.START or (call.purpose is Purpose.READINESS and not is_job)
-                if call.is_certain and holds_up:
-                    certain.append(Ref.named(call.service))
-                elif has_to_finish:
-                    guessed.append(Ref.named(call.service))
+            # The containers of a Job have to finish like init containers, but their scripts have more branches.
+            finishing = evolve(container, runs_to_completion=True, probes=()) if is_job else container
+            for call in command_dependencies("", finishing, self._hosts, namespace):
+                if not call.is_certain or call.purpose is Purpose.LIVENESS:
+                    continue  # a command may only name a host, as for a certificate
+                waits = call.origin is Origin.WAITING_INIT_CONTAINER and container.runs_to_completion
+                (certain if waits or call.origin is Origin.PROBE else guessed).append(Ref.named(call.service))
             if container.runs_to_completion:
                 guessed += (Ref("Job", name, namespace) for name in _JOB.findall(container.command.text))
         return dict.fromkeys(guessed, False) | dict.fromkeys(certain, True)

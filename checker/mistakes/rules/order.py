@@ -11,6 +11,8 @@ from typing import TYPE_CHECKING
 
 from attrs import evolve
 
+from clusterproof.checker.inputs.repository.deployed import Deployed
+from clusterproof.checker.inputs.repository.units import CHART, Rendered
 from clusterproof.checker.mistakes.changes.appliers import Delivery, deliveries
 from clusterproof.checker.mistakes.installing import Installation
 from clusterproof.checker.mistakes.notes import Note, note_on
@@ -35,7 +37,7 @@ _OCCASIONS = {Operation.INSTALL: "an installation", Operation.UPGRADE: "this upg
         "tool": "If {tool} deploys {0:kind}, {occasion} waits for pods that need {1:kind}, and creates that only "
         "afterwards.",
         "guess": "In {occasion}, {tool} may wait for {0:kind}, and creates {1:kind} only afterwards. That the pods "
-        "need it is a guess, because a command names it.",
+        "need it is a guess from a command.",
     },
     "[[Run {hook:kind} in a later step than {1:kind}.]][[Create {1:kind} no later than {workload:kind}.]]"
     "[[ Or give it a {copy} of its own, as an earlier hook with another name.]]",
@@ -48,10 +50,16 @@ def created_too_late(facts: ManifestFacts) -> Iterator[Note]:
     folders = facts.coverage.folders
     whole = Installation(facts.manifests, deliveries(facts.manifests.written, folders))
     for unit in _units(whole):
-        # Others install such a chart anew. Anything else may be running already.
-        is_alone = unit[0].tool == "helm" and any([*each.units] == [unit[0].rendered] for each in folders)
+        is_alone = any(_is_chart_alone(unit[0].rendered, each) for each in folders)
         for note in _notes(whole, unit, _operations(unit) - {Operation.UPGRADE}):
             yield note if note.only_warns or is_alone else evolve(note, case="left", only_warns=True)
+
+
+def _is_chart_alone(rendered: Rendered | None, folder: Deployed) -> bool:
+    """Others install such a chart anew. Anything else may be running already."""
+    if rendered is None or rendered.unit.kind != CHART:
+        return False
+    return [*folder.units] == [rendered] or rendered.unit.path == folder.path
 
 
 def _of_change(change: Change) -> Iterator[Note]:

@@ -76,6 +76,7 @@ OF_A_CHART: dict[str, tuple[list[Object], str]] = {
     "a Secret that it only fills": ([hook(READER), external(creationPolicy="Merge")], ""),
     "an init container that waits": ([hook(job(pod={"initContainers": [WAIT]})), *SERVED], "fails"),
     "a command that may wait": ([hook(job(container=WAIT)), *SERVED], "warns"),
+    "a command that only names a host": ([hook(job(container={"args": ["--host=cart.default.svc"]})), *SERVED], ""),
     "a wait for a later Job": ([workload(pod={"initContainers": [FOR_JOB]}), hook(job(), "post-install")], "warns"),
     "a wait for an earlier Job": ([workload(pod={"initContainers": [FOR_JOB]}), hook(job())], ""),
 }
