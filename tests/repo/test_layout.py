@@ -123,7 +123,7 @@ LAYERS = {
     """,
     "checker/mistakes": """
         annotations changes notes unread
-        rule
+        installing rule
         rules wording
         describing
         of_change of_manifests
