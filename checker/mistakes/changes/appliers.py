@@ -4,16 +4,28 @@ Sources: helm/helm (pkg/kube/client.go), argoproj/gitops-engine (pkg/sync/sync_t
 fluxcd/pkg (ssa/manager_apply.go), fluxcd/kustomize-controller (reconcile)
 """
 
-import re
 from collections.abc import Iterable, Mapping
 
 from attrs import Factory
 
 from clusterproof.checker.inputs.repository.deployed import Deployed
-from clusterproof.checker.inputs.repository.hooks import ARGO_HOOK, HELM_HOOK, SYNC_OPTIONS
+from clusterproof.checker.inputs.repository.ignored_fields import ignored_fields
 from clusterproof.checker.inputs.repository.units import Applier, Rendered, Unit
 from clusterproof.data_classes import frozen
+from clusterproof.models.kubernetes.api.setters import FieldPath
 from clusterproof.models.kubernetes.api.written import WrittenObject
+from clusterproof.models.kubernetes.manifests.hooks import (
+    ARGO_HOOK,
+    HELM_HOOK,
+    SYNC_OPTIONS,
+    SYNC_WAVE,
+    Operation,
+    Phase,
+    Step,
+    is_hook,
+    step_of,
+    words_of,
+)
 from clusterproof.models.kubernetes.manifests.resources import Resource
 
 ARGO, FLUX = "argocd.argoproj.io/", "kustomize.toolkit.fluxcd.io/"
@@ -42,7 +54,7 @@ class Delivery:
     @property
     def is_hook(self) -> bool:
         """Whether each release creates it anew, so that it is neither updated nor pruned."""
-        return HELM_HOOK in self._marks or ARGO_HOOK in self._marks
+        return is_hook(self._marks)
 
     @property
     def resource(self) -> Resource:
@@ -104,16 +116,30 @@ class Delivery:
     @property
     def wave(self) -> int:
         """Its sync wave in Argo CD. A wave is applied when the earlier ones of its unit are healthy."""
-        text = self._marks.get(f"{ARGO}sync-wave", "").strip()
-        return int(text) if self.tool == "argocd" and re.fullmatch(r"[-+]?[0-9]{1,9}", text) else 0
+        step = self.step(Operation.SYNC)
+        return step.weight if step and self.tool == "argocd" else 0
 
-    def ignores(self, path: str) -> bool:
-        """Whether Argo CD may be told to leave a field as it is."""
-        name = path.rpartition(".")[2]
-        rules = (
-            each for each in self.deployer.items("spec", "ignoreDifferences") if each.text("kind") == self.written.kind
-        )
-        return any(name in str(each.value()) for each in rules)
+    def step(self, operation: Operation) -> Step | None:
+        """When an operation creates or updates it; None if it does not."""
+        step = step_of(self.written.metadata.annotations, operation)
+        is_hook_of_helm = step is not None and step.phase is not Phase.MAIN
+        return None if is_hook_of_helm and self.deployer.value("spec", operation.value, "disableHooks") else step
+
+    @property
+    def operations(self) -> list[Operation]:
+        """Those that may follow its hooks and waves. Without a deployer, its annotations show the tool."""
+        if self.deployer.kind:
+            by_helm, by_argo = self.tool == "flux-helm", self.tool == "argocd"
+        else:
+            by_helm, by_argo = HELM_HOOK in self._marks, ARGO_HOOK in self._marks or SYNC_WAVE in self._marks
+        return [each for each in Operation if (by_argo if each is Operation.SYNC else by_helm)]
+
+    def ignores(self, path: str, changed: Iterable[FieldPath], *, or_may: bool = False) -> bool:
+        """Whether Argo CD applies none of the changes in a field. or_may: also count the rules that are not read."""
+        ignored = [each for each in ignored_fields(self.deployer, self.resource) if each.is_exact or or_may]
+        field = tuple(path.split("."))
+        parts = [each for each in changed if each[: len(field)] == field] or [field]
+        return all(any(each.contains(part) for each in ignored) for part in parts)
 
     @property
     def _marks(self) -> Mapping[str, str]:
@@ -123,7 +149,7 @@ class Delivery:
     def _options(self) -> set[str]:
         """The sync options of Argo CD, from the object and from its Application."""
         common = (each.text() for each in self.deployer.items("spec", "syncPolicy", "syncOptions"))
-        return {*common, *map(str.strip, self._marks.get(SYNC_OPTIONS, "").split(","))}
+        return {*common, *words_of(self._marks, SYNC_OPTIONS)}
 
 
 def deliveries(written: Iterable[WrittenObject], folders: Iterable[Deployed]) -> list[Delivery]:
