@@ -27,7 +27,7 @@ from clusterproof.models.kubernetes.components import (
     scheduler,
     taint_eviction,
 )
-from clusterproof.models.kubernetes.couplings import couplings
+from clusterproof.models.kubernetes.couplings import couplings, parts_of_shared_budgets
 from clusterproof.models.kubernetes.decisions.taint_eviction import get_no_execute_taints
 from clusterproof.models.kubernetes.state import Cluster, ConditionStatus, ContainerState, Machine, StaticPod
 from clusterproof.models.kubernetes.state.scope import ClusterScope
@@ -167,6 +167,10 @@ def _obstacles_in(scope: ClusterScope) -> Iterator[str]:
     }
     yield from (why for why, applies in found.items() if applies)
     yield from couplings(scope)
+    if scope.quotas:
+        yield "a quota may refuse requests"
+    if any(parts_of_shared_budgets(scope)):
+        yield "a budget selects pods of several workloads"
 
 
 def _is_healthy(c: Cluster) -> bool:

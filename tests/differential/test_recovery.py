@@ -12,7 +12,7 @@ from hypothesis import strategies as st
 from support.harness.effort import for_drawn, minimum, repeated, run_seed, scaled
 from support.kubernetes import builder
 from support.kubernetes.recovery import compared, proof_of, systems_of
-from support.kubernetes.small_clusters import SmallCluster, small, small_clusters
+from support.kubernetes.small_clusters import TIES, SmallCluster, small, small_clusters, tied_cluster
 
 from clusterproof import Bounds, Component, System, require, weak
 from clusterproof.checker.check import check_system
@@ -73,12 +73,21 @@ def verdicts(result: CheckResult) -> dict[str, Verdict | None]:
 # ---------------------------------------------------------------- orders and keys
 
 
-def test_drawn_clusters_lose_no_resting_state() -> None:
+CHANCES = st.randoms(use_true_random=True)
+DRAWN = {
+    "any": st.tuples(small_clusters(), st.sampled_from(STARTS)),
+    "tied": CHANCES.map(lambda chance: tied_cluster(chance, chance.choice(TIES))),
+}
+
+
+@pytest.mark.parametrize("kind", DRAWN)
+def test_drawn_clusters_lose_no_resting_state(kind: str) -> None:
     """The comparison finds no mistake, and most clusters really reach it."""
     counts = Counter()
 
-    @for_drawn(30, small_clusters(), st.sampled_from(STARTS))
-    def compare(cluster: SmallCluster, start: str) -> None:
+    @for_drawn(30, DRAWN[kind])
+    def compare(drawn: tuple[SmallCluster, str]) -> None:
+        cluster, start = drawn
         for system in (each for each in systems_of(cluster, [start]) if each.termination is not None):
             try:
                 proof = proof_of(system)
@@ -235,7 +244,8 @@ def test_unread_fields_and_names_hide_nothing(workload: str) -> None:
     [
         (GUARDED, "drain", "webhook"),
         (GUARDED, "rollout", "webhook"),
-        (small("ordered 1 common-budget", "ordered 2"), "drain", "several workloads"),
+        (small("daemon 1 common-budget", "ordered 1"), "drain", "a DaemonSet and another workload"),
+        (small("deployment 2", more=(builder.quota({"pods": 1}),)), "drain", "missing under a quota"),
         (small("deployment 1 returning"), "crash-node", "same unreachable node"),
         (small("deployment 1", more=(builder.job(),)), "drain", "not started|no declaration"),
         (small("deployment 1"), "stop-control-plane", "do not decide"),

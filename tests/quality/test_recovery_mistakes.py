@@ -111,7 +111,21 @@ MISTAKES = {
     "reads are not recorded": (answering(ReducedSteps, "_require_unread", None), "drain", small("deployment 2 budget")),
     "a running deadline is no obstacle": (NO_OBSTACLE, "drain", small("deployment 2 lock deadline")),
     "a webhook is no obstacle": (NO_OBSTACLE, "drain", small("deployment 1", "deployment 1", more=(GUARD,))),
-    "a common budget is no obstacle": (NO_OBSTACLE, "drain", small("ordered 1 common-budget", "ordered 2")),
+    "a new pod does not change a shared budget": (
+        answering(Conditions, "is_created_alone", True),
+        "drain",
+        small("ordered 1 common-budget", "ordered 2"),
+    ),
+    "creations do not compete for a quota": (
+        answering(Conditions, "competes_for_quota", False),
+        "drain",
+        small("deployment 1 pause", "deployment 1 pause", more=(builder.quota({"pods": 3}),)),
+    ),
+    "no pod seeks another": (
+        answering(Conditions, "is_sought", False),
+        "drain",
+        small("deployment 1", "deployment 1 near-one", workers=3, zones=2),
+    ),
 }
 
 

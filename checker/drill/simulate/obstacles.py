@@ -9,9 +9,10 @@ from clusterproof.models.kubernetes.api.refs import Ref
 from clusterproof.models.kubernetes.components import volumes
 from clusterproof.models.kubernetes.components.disruption_controller import budgets_of
 from clusterproof.models.kubernetes.components.locks import is_standby
+from clusterproof.models.kubernetes.components.missing_pods import owners_lacking_pods
 from clusterproof.models.kubernetes.explain.catalogue.target import Targets
 from clusterproof.models.kubernetes.explain.diagnosis.addresses import address_unreachable, services_out_of_reach
-from clusterproof.models.kubernetes.explain.diagnosis.admission import owners_lacking_pods, pods_refused
+from clusterproof.models.kubernetes.explain.diagnosis.admission import pods_refused
 from clusterproof.models.kubernetes.explain.diagnosis.diagnose import joined
 from clusterproof.models.kubernetes.explain.diagnosis.drains import drains_blocked
 from clusterproof.models.kubernetes.explain.diagnosis.references import pods_without_keys

@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from collections.abc import Iterator
+from collections.abc import Iterable, Iterator
 from typing import Any
 
 from clusterproof import Action
@@ -16,16 +16,20 @@ from clusterproof.models.kubernetes.components import (
     needs,
     node_lifecycle,
     prober,
+    quota_controller,
+    quotas,
     replicaset_controller,
     scheduler,
     statefulset_controller,
     taint_eviction,
 )
+from clusterproof.models.kubernetes.couplings import parts_of_shared_budgets
+from clusterproof.models.kubernetes.decisions.scheduling.inter_pod_affinity import term_matches
 from clusterproof.models.kubernetes.decisions.scheduling.pod_topology_spread import hard_constraints
 from clusterproof.models.kubernetes.recovery.equal_states import has_twin_for_each_node, sharing_pods
-from clusterproof.models.kubernetes.setup.initial.pod_pools import possible_specs
+from clusterproof.models.kubernetes.setup.initial.pod_pools import pod_pools, possible_specs
 from clusterproof.models.kubernetes.state import Cluster, Pod
-from clusterproof.models.kubernetes.state.names import NodeId, Ordinal, PodId, StatefulSetId
+from clusterproof.models.kubernetes.state.names import NodeId, Ordinal, PodId, QuotaId, StatefulSetId
 from clusterproof.models.kubernetes.state.needs import Presence
 from clusterproof.models.kubernetes.state.scope import ClusterScope
 from clusterproof.termination import FirstSteps
@@ -79,6 +83,11 @@ def first_steps(scope: ClusterScope, event: Action[Any]) -> Iterator[FirstSteps]
         when=when.moves_alone,
         reason="a pod that starts or stops only adds to what others can do, and they give it no further choice",
     )
+    yield FirstSteps(
+        actions=(quota_controller.sync,),
+        when=when.only_frees,
+        reason="a lower usage refuses no further pod, and the usage at rest follows from the pods",
+    )
     if when.binds_alone():
         yield FirstSteps(
             actions=(scheduler.bind,),
@@ -86,6 +95,7 @@ def first_steps(scope: ClusterScope, event: Action[Any]) -> Iterator[FirstSteps]
         )
     yield FirstSteps(
         actions=(replicaset_controller.create_pod, daemonset_controller.create_pod),
+        when=when.is_created_alone,
         reason="after one event, a pod that is missing stays wanted, and it hinders nobody until it is bound",
     )
     yield FirstSteps(
@@ -133,6 +143,8 @@ class Conditions:
         self.sharing = sharing_pods(scope)
         self.spreads = any(map(hard_constraints, possible_specs(scope)))
         self.ordered = ordered_pods(scope)
+        self.anchors = _anchors(scope)
+        self.budget_parts = [*parts_of_shared_budgets(scope)] if event is kubectl.drain else []
         effects = {need.effect for spec in possible_specs(scope) for need in spec.needs if need.target in scope.needed}
         are_quorums = all(each.service is None for each in scope.needed.values())
         self.needs_only_come = are_quorums and effects <= {"readiness", "init-waits"}
@@ -148,23 +160,23 @@ class Conditions:
 
     def is_evicted_alone(self, c: Cluster, p: PodId) -> bool:
         """Whether a pod on a silent node may be deleted first."""
-        return not _is_on_running_node(c, c.pods[p]) and self.is_deleted_alone(p, c.pods[p])
+        return not _is_on_running_node(c, c.pods[p]) and self.is_deleted_alone(c, p)
 
-    def is_deleted_alone(self, p: PodId, pod: Pod) -> bool:
+    def is_deleted_alone(self, c: Cluster, p: PodId) -> bool:
         """A spread stops counting a deleted pod, and OrderedReady stops creating the pods after it."""
-        return not self.spreads and not (p in self.ordered and pod.ready)
+        return not (self.spreads or (p in self.ordered and c.pods[p].ready) or self.is_missed(c, p))
 
     def moves_alone(self, c: Cluster, p: PodId) -> bool:
         """Whether the next steps of a pod are independent of all others."""
         pod = c.pods.get(p)
         if self.may_take_disk(p) or self.may_take_lock(c, p) or self.races_with_needs(c, p):
             return False
-        if pod is None or pod.deleting:
-            return True
+        if pod is None or pod.deleting:  # its object stays as long as it has a container
+            return p in c.containers or not self.is_missed(c, p)
         if not _is_on_running_node(c, pod):
             return False
         if pod.awaited or pod.eviction.due():
-            return not self.asks_budget(p, pod) and self.is_deleted_alone(p, pod)
+            return not self.asks_budget(p, pod) and self.is_deleted_alone(c, p)
         return not self.is_counted_next(c, p, pod)
 
     def may_take_disk(self, p: PodId) -> bool:
@@ -203,7 +215,48 @@ class Conditions:
         """Whether no pod that this ordinal waits for may be deleted, or fail its probe, in this instant."""
         pools = (pool for lower, pool in c.scope.stateful_sets[s].pods.items() if lower < ordinal)
         pods = (c.pods[p] for pool in pools for p in pool if p in self.ordered and p in c.pods)
-        return not any(pod.awaited or pod.eviction.due() or c.scope.needed for pod in pods)
+        return self.is_created_alone(c) and not any(pod.awaited or pod.eviction.due() or c.scope.needed for pod in pods)
+
+    def is_created_alone(self, c: Cluster, *_: object) -> bool:
+        """Whether a new pod takes nothing from others before it is bound.
+
+        A shared budget expects fewer pods while one of its workloads has none, and may then allow another eviction.
+        """
+        return not self.competes_for_quota() and not any(_may_become_empty(c, part) for part in self.budget_parts)
+
+    def competes_for_quota(self) -> bool:
+        """A creation may take the last of a quota. A pod that stops early only frees some, and forces no creation."""
+        return bool(self.scope.quotas)
+
+    def only_frees(self, c: Cluster, q: QuotaId) -> bool:
+        """A quota that has forgotten the pods of a lost node counts them again if the node returns."""
+        used = quotas.current_usage(c, q)
+        return all(used[each] <= before for each, before in c.quotas[q].used.items() if each in used)
+
+    def is_missed(self, c: Cluster, p: PodId) -> bool:
+        """Whether others may lose a step once the object of this pod is gone, which a deletion may cause at once."""
+        return self.is_sought(p) or self.may_shrink_budget(c, p)
+
+    def is_sought(self, p: PodId) -> bool:
+        """A required affinity finds a pod from its binding to its removal, whether it runs or not."""
+        return p in self.anchors
+
+    def may_shrink_budget(self, c: Cluster, p: PodId) -> bool:
+        """A budget that no longer desires any healthy pod also charges the eviction of one that is not ready."""
+        return any(p in part and _may_become_empty(c, part) for part in self.budget_parts)
+
+
+def _may_become_empty(c: Cluster, pods: Iterable[PodId]) -> bool:
+    """A drain lists its pods once, and nothing else deletes any. So every other pod stays until the end."""
+    return all(pod is None or pod.awaited or pod.deleting for pod in map(c.pods.get, pods))
+
+
+def _anchors(scope: ClusterScope) -> set[PodId]:
+    """The pods beside which another one may have to run."""
+    pools = pod_pools(scope)
+    terms = [(pod, term) for pool in pools for pod in pool.templates for term in pod.spec.required_pod_affinity]
+    sought = (e for e in pools if any(term_matches(pod, term, other) for pod, term in terms for other in e.templates))
+    return {p for pool in sought for p in pool.pods}
 
 
 def _is_on_running_node(c: Cluster, pod: Pod) -> bool:

@@ -8,8 +8,9 @@ from typing import Any
 from clusterproof import Action
 from clusterproof.models.kubernetes.api import PodSpec
 from clusterproof.models.kubernetes.components import faults, kubectl
+from clusterproof.models.kubernetes.components.missing_pods import owners_lacking_pods
 from clusterproof.models.kubernetes.components.scheduler import UNREACHABLE_NO_SCHEDULE
-from clusterproof.models.kubernetes.couplings import couplings
+from clusterproof.models.kubernetes.couplings import couplings, parts_of_shared_budgets
 from clusterproof.models.kubernetes.decisions import taint_eviction
 from clusterproof.models.kubernetes.decisions.node_lifecycle import UNREACHABLE_TAINT
 from clusterproof.models.kubernetes.decisions.scheduler import may_run_on
@@ -31,16 +32,23 @@ def obstacles(states: Sequence[Cluster], event: Action[Any]) -> Iterator[str]:
         "a standby holds up the next ordinal": not ordered_pods(scope).isdisjoint(scope.lock_rivals),
         "each pod changes the scheduler's scores": scope.scheduler != "any-feasible-node",
         "a pod without scores waits once a second node fits": not all(map(can_score, specs)),
-        "a pod must run beside another": any(each.required_pod_affinity for each in specs),
+        "a budget selects a DaemonSet and another workload": event is kubectl.drain and _shares_with_daemons(scope),
         "a spread leaves out tainted nodes": (loses_node or event is kubectl.drain)
         and any(map(_honours_taints, specs)),
         "a pod has not started at the beginning": not all(map(_has_started, states)),
+        "a pod is missing under a quota at the beginning": scope.quotas and any(map(_lacks_pods, states)),
         "a Deployment with a deadline is incomplete at the beginning": any(map(_awaits_progress, states)),
     }
     yield from couplings(scope, evicts=event is kubectl.drain)
     yield from (why for why, applies in found.items() if applies)
     for spec in specs:
         yield from _evictions_of(spec, scope, loses_node=loses_node)
+
+
+def _shares_with_daemons(scope: ClusterScope) -> bool:
+    """Its sync may fail, and then leaves a status that depends on the order of the first deployment."""
+    daemons = {p for each in scope.daemon_sets.values() for pool in each.pods.values() for p in pool}
+    return not all(map(daemons.isdisjoint, parts_of_shared_budgets(scope)))
 
 
 def _honours_taints(spec: PodSpec) -> bool:
@@ -51,6 +59,14 @@ def _honours_taints(spec: PodSpec) -> bool:
 def _has_started(c: Cluster) -> bool:
     """Otherwise an old pod, or a claim without a volume, may still act while controllers choose among the pods."""
     return all(pod.phase is PodPhase.RUNNING for pod in c.pods.values())
+
+
+def _lacks_pods(c: Cluster) -> bool:
+    """Such a pod may start during the event, and take the quota that a rollout has freed for its own next pod.
+
+    A DaemonSet deletes no further old pod while it waits for that creation, so an early removal would take a step away.
+    """
+    return any(owners_lacking_pods(c))
 
 
 def _awaits_progress(c: Cluster) -> bool:

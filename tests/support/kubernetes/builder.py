@@ -189,6 +189,11 @@ def apart(app: str = "web", key: str = HOSTNAME) -> Object:
     return {"affinity": {"podAntiAffinity": {"requiredDuringSchedulingIgnoredDuringExecution": [_term(app, key)]}}}
 
 
+def beside(app: str = "web", key: str = HOSTNAME) -> Object:
+    """Return the fields of a pod that must share a node, or another place, with a pod of an application."""
+    return {"affinity": {"podAffinity": {"requiredDuringSchedulingIgnoredDuringExecution": [_term(app, key)]}}}
+
+
 def prefers(app: str = "web", affinity: str = "podAffinity") -> Object:
     """Return the fields of a pod that prefers the nodes of an application, or with podAntiAffinity the others."""
     terms = [{"weight": 100, "podAffinityTerm": _term(app, HOSTNAME)}]

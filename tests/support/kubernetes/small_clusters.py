@@ -1,6 +1,7 @@
 """Small clusters with the features that the arguments for proofs of recovery depend on: written, or drawn."""
 
 from collections.abc import Iterator, Mapping
+from random import Random
 from typing import Any
 
 from attrs import Factory, frozen
@@ -49,6 +50,12 @@ OF_PODS = {
     "honouring": _of_everyone(builder.spread(nodeTaintsPolicy="Honor")),
     "pinned": {"nodeSelector": {HOSTNAME: "worker-1"}},
     "common-disk": builder.mounts("common"),
+}
+AFFINITIES = {
+    "beside-one": builder.beside("one"),
+    "near-one": builder.beside("one", ZONE),
+    "beside-any": _of_everyone(builder.beside()),
+    "near-any": _of_everyone(builder.beside(key=ZONE)),
 }
 _OF_SETS = {
     "disk": {"volumeClaimTemplates": [builder.disk("own")]},
@@ -120,7 +127,7 @@ def _features(kind: str) -> list[str]:
 
 def _objects(name: str, description: str) -> Iterator[Object]:
     kind, replicas, *words = description.split()
-    assert set(words) <= set(_features(kind))
+    assert set(words) <= {*_features(kind), *AFFINITIES}
 
     def merged(table: Mapping[str, Object]) -> Object:
         return {key: value for word in words for key, value in table.get(word, {}).items()}
@@ -131,7 +138,7 @@ def _objects(name: str, description: str) -> Iterator[Object]:
         spec |= {"kind": "StatefulSet", "serviceName": name, "podManagementPolicy": policy}
     if needs := [NEEDS[word].format(name=name) for word in words if word in NEEDS and "no-probe" not in words]:
         spec["marks"] = builder.said(needs=needs[0])
-    yield builder.workload(name, merged(OF_CONTAINERS), labels=EVERYONE, pod=merged(OF_PODS), **spec)
+    yield builder.workload(name, merged(OF_CONTAINERS), labels=EVERYONE, pod=merged(OF_PODS | AFFINITIES), **spec)
     address = {"clusterIP": "None"} if "headless" in words else {}
     yield builder.service(name, publishNotReadyAddresses="published" in words, **address)
     if rules := [BUDGETS[word] for word in words if word in BUDGETS]:
@@ -163,3 +170,33 @@ def small_clusters(draw: st.DrawFn) -> SmallCluster:
     if "large" in " ".join(workloads):
         settings["node_cpu"] = 2
     return SmallCluster(tuple(workloads), settings)
+
+
+TIES = ("budget", "affinity", "quota")
+_SHARED_RULES = (*({"maxUnavailable": n} for n in (1, 1, 2, "34%")), *({"minAvailable": n} for n in (1, "30%", "50%")))
+_BESIDE_TIES = ("pause", "pause", "no-grace", "impatient", "tolerant", "spread", "port", "pinned", "init", "lock")
+_TIED_STARTS = ("drain", "drain", "rollout", "rollout", "crash-node", "reboot-node", "lose-all-pods")
+
+
+def tied_cluster(chance: Random, tie: str) -> tuple[SmallCluster, str]:
+    """Draw a cluster with one of the `TIES` and perhaps others, and the start of an event in which they matter."""
+    ties = {tie, *(each for each in TIES if chance.random() < 0.15)}
+    sizes = chance.choice([[1, 1]] * 5 + [[1, 2], [2, 1]] + ([] if "budget" in ties else [[2], [2]]))
+    kinds = [chance.choice(("deployment", "deployment", *KINDS)) for _ in sizes]
+    nodes = chance.choice([{"workers": 2}] * 3 + [{"workers": 3}, {"workers": 3, "zones": 2}])
+    words = [chance.sample((*_BESIDE_TIES, *OF_SPECS[kind]), chance.randrange(3)) for kind in kinds]
+    more = [builder.budget("all", EVERYONE, **chance.choice(_SHARED_RULES))] if "budget" in ties else []
+    if "affinity" in ties:
+        word = chance.choice([each for each in AFFINITIES if "zones" in nodes or each.startswith("beside")])
+        for own in words[-chance.randint(1, 2) :]:
+            own.append(word)
+    if "quota" in ties:
+        pods = sum(nodes["workers"] if kind == "daemon" else size for kind, size in zip(kinds, sizes, strict=True))
+        more.append(builder.quota({chance.choice(("pods", "pods", "count/pods")): pods + chance.randrange(2)}))
+    workloads = []
+    for kind, size, own in zip(kinds, sizes, words, strict=True):
+        if "lock" not in own and chance.random() < 0.6:
+            own.append("no-probe")
+        valid = (word for word in own if word != "pause" or "no-grace" not in own)
+        workloads.append(" ".join([kind, str(size), *valid]))
+    return small(*workloads, more=tuple(more), **nodes), "drain" if "budget" in ties else chance.choice(_TIED_STARTS)

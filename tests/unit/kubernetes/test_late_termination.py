@@ -77,7 +77,7 @@ def test_default_properties():
         ([deployment(spec=USED), claim()], {}, "volume-controllers."),
         ([deployment(spec=f"nodeName: {WORKER}")], {}, "a pod names its node"),
         ([deployment(), quota("pods: 5")], {}, "resourcequota-controller."),
-        ([deployment(), service(), webhook(operations="DELETE")], {}, "a quota or a webhook may refuse requests"),
+        ([deployment(), service(), webhook(operations="DELETE")], {}, "a webhook may refuse requests"),
         ([deployment()], DRAIN | {"force": False}, "a pod may keep a drain from beginning"),
         ([deployment(), OTHER, disruption_budget()], {}, "a budget selects pods of several workloads"),
     ],

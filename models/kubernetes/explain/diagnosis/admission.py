@@ -9,13 +9,10 @@ from clusterproof.groups import grouped
 from clusterproof.models.kubernetes.api.refs import Ref
 from clusterproof.models.kubernetes.components import (
     admission,
-    daemonset_controller,
-    job_controller,
     quotas,
-    replicaset_controller,
-    statefulset_controller,
     webhooks,
 )
+from clusterproof.models.kubernetes.components.missing_pods import owners_lacking_pods
 from clusterproof.models.kubernetes.decisions.resource_quota import constraints, pod_compute_usage
 from clusterproof.models.kubernetes.explain.catalogue.fix import head_of
 from clusterproof.models.kubernetes.explain.catalogue.resources import hard_limits
@@ -28,7 +25,6 @@ from clusterproof.models.kubernetes.kubectl.api_objects.quantities import quanti
 from clusterproof.models.kubernetes.state import Cluster
 from clusterproof.models.kubernetes.state.admission_state import Resource
 from clusterproof.models.kubernetes.state.names import OwnerId, PodId, QuotaId
-from clusterproof.models.kubernetes.state.pods import is_active
 from clusterproof.system import Diagnosis
 from clusterproof.wording import with_full_stop
 
@@ -43,23 +39,6 @@ def refusals(c: Cluster) -> Iterator[tuple[str, PodId, OwnerId]]:
     for name, owner, pool, _ in owners_lacking_pods(c) if admission.may_refuse(c) else ():
         for reason in admission.refusals_of_pod(c, pool[0], owner):
             yield f"{name} cannot create a pod: {reason}", pool[0], owner
-
-
-def owners_lacking_pods(c: Cluster) -> Iterator[tuple[str, OwnerId, tuple[PodId, ...], int]]:
-    """The controllers that lack pods: (display name, owner of the pods, possible pod names, number missing)."""
-    for r, rs in c.replica_sets.items():
-        if missing := max(rs.replicas - len(replicaset_controller.active_pods(c, r)), 0):
-            yield f"ReplicaSet/{r}", r, c.scope.replica_sets[r].pods, missing
-    for s, stateful_set in c.stateful_sets.items():
-        if missing := max(stateful_set.replicas - len(statefulset_controller.pods_of(c, s)), 0):
-            yield f"StatefulSet/{s}", stateful_set.template, c.scope.stateful_sets[s].all_pods, missing
-    for d, daemon_set in c.daemon_sets.items():
-        for n in daemonset_controller.desired_nodes(c, d):
-            if not daemonset_controller.pods_on(c, d, n):
-                yield f"DaemonSet/{d}", daemon_set.template, c.scope.daemon_sets[d].pods[n], 1
-    for j, job in c.jobs.items():
-        if not job.finished and not any(is_active(pod) for _, pod in job_controller.pods_of(c, j)):
-            yield j, j, c.scope.jobs[j].pods, 1
 
 
 def pods_refused(c: Cluster, targets: Targets = no_targets) -> Iterator[Diagnosis]:
