@@ -4,6 +4,7 @@ from __future__ import annotations
 
 import io
 from collections.abc import Iterator, Sequence
+from functools import partial
 from typing import Self
 
 import attrs
@@ -42,7 +43,7 @@ from clusterproof.checker.recovery.unsearched import UNFINISHED
 from clusterproof.checker.render.focus import is_event
 from clusterproof.checker.reports.terminal.progress import ProgressLine
 from clusterproof.checker.results.cell import EventCell
-from clusterproof.checker.results.reasons import joined_reasons
+from clusterproof.checker.results.reasons import joined_reasons, parts_of
 from clusterproof.checker.results.result import CheckResult, Exploration, PropertyKey, PropertyResult, limited
 from clusterproof.checker.results.stop_reason import FIRST_REFUTATION, INTERRUPTED, StoppedBy, StopReason, stopped_by
 from clusterproof.checker.results.trace import Trace
@@ -69,6 +70,7 @@ EXCEEDS_THE_MODEL = StopReason("There are too many pods or objects for this comm
 UNKNOWN_EFFECTS = StopReason(
     "This event can be checked only on your own nodes, and without further faults. Add --nodes FILE, and name no fault."
 )
+NEEDS_THE_QUOTA = "The answer may depend on how long a ResourceQuota delays new pods."
 TOO_LARGE = (StoppedBy.STATES, StoppedBy.SECONDS, StoppedBy.MEMORY, StoppedBy.OTHER)
 """The last is also the reason if not even the placements were found."""
 
@@ -156,6 +158,8 @@ class EventSearch:
         """Search the model of its group once. delays: what its guards may do to it."""
         limit = TimeLeft(bounds.seconds)
         subject, result = self._checked(self.request, check, bounds, progress, delays)
+        if self.group.under_quota is not None:
+            result = _without_refutations(result)
         first = subject.system.initial_states[0]
         limits = [*limits_of_event(self.plan, self.question, result, first)]
         found = self._with_cells(GroupResult.of(subject, result), first.scope, limits)
@@ -182,12 +186,11 @@ class EventSearch:
         is_exempt = request.properties == (NEEDS_NO_EXCUSE,) or subject.groups
         if self.limit_if_large is LimitKind.LARGE_SEARCH and not is_exempt:
             system = with_allowed_work(self.plan.request, system)
-        subject = attrs.evolve(subject, system=with_delays(system, delays))
-        is_final = not (
-            delays or self.group.judged_elsewhere or self.unanswered or self.plan.whole.inputs.has_real_nodes
-        )
+        subject = attrs.evolve(subject, system=with_delays(system, delays | self.group.quota_delay(self.question)))
+        drops_refutations = self.group.judged_elsewhere or self.group.under_quota
+        is_final = not (delays or drops_refutations or self.unanswered or self.plan.whole.inputs.has_real_nodes)
         check = attrs.evolve(check if is_final else check.tentative(), audit=False)
-        if self.group.judged_elsewhere:  # their refutations are dropped, so they must not end the search
+        if drops_refutations:  # so they must not end the search
             check = attrs.evolve(check, stop_at_first=False)
         if subject.groups:  # they share the resources of nodes
             touched = with_only_groups_of(subject, self.question.workload) if self.question.workload else subject
@@ -364,7 +367,9 @@ class _Attempts:
         promise = promise.fallback or promise
         search = attrs.evolve(search, lifted=promise.answered)
         delayed = self.once(search, promise.delays | late)
-        if not (promise.delays | late and delayed.refuted):
+        if search.has_uncordon and _needs_the_quota(search, delayed):
+            return self._without_checkpoints(self.bounds).under_the_quota(search)
+        if not (promise.delays | late and delayed.refuted) or search.group.under_quota:
             return delayed
         again = self._without_checkpoints(self.bounds)
         alone = again.once(search)
@@ -376,6 +381,14 @@ class _Attempts:
         followed = frozenset(each.limit for each in search.group.modelled_guards)
         together = attrs.evolve(search, group=group, within_reach=frozenset(), lifted=followed)
         return together.skipped(EXCEEDS_THE_MODEL) if group.exceeds_the_model else again.once(together)
+
+    def under_the_quota(self, search: EventSearch) -> EventResult:
+        """Search for the same cells with the quota, and with all workloads that it counts."""
+        group, rows = search.group.under_quota, search.group.workloads
+        assert group is not None
+        group = attrs.evolve(group, workloads=rows, judged_elsewhere=frozenset(group.workloads).difference(rows))
+        together = attrs.evolve(search, group=group)
+        return together.skipped(EXCEEDS_THE_MODEL) if group.exceeds_the_model else self.beside_guards(together)
 
     def beside_all_pods(self, search: EventSearch) -> EventResult:
         """Search the whole cluster on its real nodes, because it matters how long a pod waits for room."""
@@ -418,6 +431,19 @@ def _with_refutations(found: EventResult, other: EventResult) -> EventResult:
     properties = (*refuted.values(), *(one for one in found.result.properties if one.key not in refuted))
     cells = (*found.cells, *(each for each in other.cells if each.verdict is Verdict.REFUTED))
     return attrs.evolve(found, result=attrs.evolve(found.result, properties=properties), cells=cells)
+
+
+def _without_refutations(result: CheckResult) -> CheckResult:
+    """A run without the quota may have an order that the quota forbids, or a delay that it never causes."""
+    doubt = partial(attrs.evolve, verdict=Verdict.UNDETERMINED, reason=NEEDS_THE_QUOTA, traces=())
+    properties = (doubt(one) if one.verdict is Verdict.REFUTED else one for one in result.properties)
+    return attrs.evolve(result, properties=tuple(properties))
+
+
+def _needs_the_quota(search: EventSearch, found: EventResult) -> bool:
+    """Whether only the search without the quota fails. A simulation may have blocked the drain of another node."""
+    of_nodes = {one.name for one in search.refuted if one.object_name.startswith("Node/")}
+    return any(NEEDS_THE_QUOTA in parts_of(one.reason) and one.name not in of_nodes for one in found.result.properties)
 
 
 def _proved(found: EventResult) -> set[PropertyKey]:

@@ -12,7 +12,7 @@ from clusterproof.checker.inputs.clusters.autoscaled import Sizes
 from clusterproof.checker.inputs.clusters.inputs import Inputs
 from clusterproof.checker.inputs.clusters.subjects import subject_in
 from clusterproof.checker.inputs.clusters.whole import WholeCluster
-from clusterproof.checker.inputs.targets.request import DUMP, NEW_NODES, PLACEMENT, Request
+from clusterproof.checker.inputs.targets.request import DELAYING_QUOTAS, DUMP, NEW_NODES, PLACEMENT, Request
 from clusterproof.checker.inputs.targets.shared_traces import with_relative_paths
 from clusterproof.checker.inputs.targets.subject import Preparation, Subject
 from clusterproof.checker.recovery.additions import Additions
@@ -118,6 +118,8 @@ class WorkloadGroup:
     """Workloads that a guard brings into its model, but whose cells another group decides."""
     running: frozenset[str] = frozenset()
     """The workloads in its model that a dump shows to be ready and unchanged."""
+    under_quota: WorkloadGroup | None = None
+    """The group that it is a part of, if its searches have delays in place of a quota: see `delaying_quotas.py`."""
     is_idle: bool = False
     """Whether no search could decide any of its cells."""
 
@@ -194,6 +196,11 @@ class WorkloadGroup:
     def room_delay(self, question: Question | None) -> Delay:
         """What the pods of other groups may do to it."""
         return Delay.BINDINGS if question in self.waits_for_room else Delay.NONE
+
+    def quota_delay(self, question: Question) -> Delay:
+        """What stands for the quotas that its model lacks. They hold any one rollout."""
+        may_be_full = self.under_quota is not None and not (question.effects.rolls_out or question.effects.keeps_pods)
+        return Delay.CREATIONS if may_be_full else Delay.NONE
 
     def needing(self, workloads: Collection[str]) -> list[str]:
         """Its workloads that are among some, or need one of them. What limits the proof of those limits theirs.
@@ -299,6 +306,8 @@ class EventPlan:
     def request_for(self, group: WorkloadGroup, questions: Sequence[Question], times: int = 1) -> Request:
         """The ordinary request for some questions about a group. times: as in `with_questions`."""
         plan = self.altered({NEW_NODES: ",".join(group.new_nodes)}) if group.new_nodes else self
+        if group.under_quota is not None:
+            plan = plan.altered({DELAYING_QUOTAS: "off"})
         request = attrs.evolve(with_questions(plan.request, questions, times), group=group.objects)
         if group.loses_a_zone and any(map(self.whole.dumped.of_workload.get, group.objects or self.whole.names)):
             return attrs.evolve(request, settings={PLACEMENT: DUMP, **request.settings})

@@ -141,6 +141,7 @@ def _planned_subject(
     plan, cluster, groups = _whole_plan(empty, questions)
     account = (*owner_entries(plan, inputs), *hindrance_entries(plan, inputs))
     plan = attrs.evolve(plan, contradictions=contradictions_in(plan), account=account)
+    may_be_divided = len(groups) > 1 or bool(whole.described.delaying_quotas)
     subject = attrs.evolve(
         with_together_lines(_description(cluster, request, plan), groups),
         room=None if plan.room is None else summary_of(plan.room, whole, questions, plan.counted),
@@ -155,7 +156,7 @@ def _planned_subject(
         omits_recovery=_omits_recovery(request, questions),
         is_emptied=preparation.had_workloads and not has_selected_workloads(inputs.applied[0]),
         own=whole.own,
-        shares_timers=len(groups) > 1 and _may_lack_moments(cluster.scope, plan.groups),
+        shares_timers=may_be_divided and _may_lack_moments(cluster.scope, plan.groups),
         prepare_changed=partial(_changed_subject, request, inputs, plan),
     )
     if preparation.selects_later:
@@ -271,14 +272,12 @@ def _divided(
     whole: WholeCluster, title: str, request: Request, questions: Sequence[Question]
 ) -> tuple[CheckedCluster, Sequence[Group]]:
     """The cluster in which some events may happen, and its independent groups; none if it must stay whole."""
-    with_autoscalers = attrs.evolve(request, settings={**request.settings, AUTOSCALED: BY_DEMAND})  # groups name them
-    cluster = CheckedCluster.of(whole, title, with_questions(with_autoscalers, questions))
+    cluster = _with_autoscalers(whole, title, request, questions)
     if request.group or not may_divide(request):
         return cluster, ()
     if cluster.scope.may_lose_a_zone() and request.settings.get(ROOM) != OWN:  # no search would prove their shares
         return cluster, ()
-    if request.settings.get(ROOM) == OWN:
-        cluster = _on_nodes(cluster, with_unlimited_capacity(whole.inputs.topology, cluster.inputs.applied[0]))
+    cluster = _without_counted_capacity(cluster)
     if not Additions.of(request, whole.own).is_plain:  # the guarantees of `guards.py` cover nothing more
         return cluster, cluster.groups(for_proofs=True)
     waits = [each for each in whole.facts.waits if each.can_be_proved] if request.is_on(SETTING) else []
@@ -287,6 +286,34 @@ def _divided(
     # A Service over several groups has no group that could be proved first, so its clients join them all.
     divisible = [each for each in waits if f"Service/{each.service}" in served]
     return cluster, groups if divisible == waits else _groups_without(cluster, divisible)
+
+
+def _with_autoscalers(
+    whole: WholeCluster, title: str, request: Request, questions: Sequence[Question]
+) -> CheckedCluster:
+    """The cluster to divide. Its groups name their autoscalers."""
+    request = attrs.evolve(request, settings={**request.settings, AUTOSCALED: BY_DEMAND})
+    return CheckedCluster.of(whole, title, with_questions(request, questions))
+
+
+def _without_counted_capacity(cluster: CheckedCluster) -> CheckedCluster:
+    if cluster.request.settings.get(ROOM) != OWN:
+        return cluster
+    return _on_nodes(cluster, with_unlimited_capacity(cluster.whole.inputs.topology, cluster.inputs.applied[0]))
+
+
+def independent_parts(plan: EventPlan, group: WorkloadGroup) -> list[WorkloadGroup]:
+    """The groups into which one falls under the settings of another plan; none if they may fill a node together."""
+    request = attrs.evolve(plan.request, group=group.objects)
+    cluster = _without_counted_capacity(_with_autoscalers(plan.whole, plan.title, request, group.questions))
+    found = cluster.groups(for_proofs=True)
+    if any(each.is_crowded or each.shares for each in found):
+        return []
+    parts = []
+    for each in sorted(found, key=lambda each: len(each.objects) + each.pods):
+        own = attrs.evolve(request, group=tuple(sorted(each.objects)))
+        parts.append(attrs.evolve(planned_group(plan.whole, own, group.questions, plan.room), joined_by=each.joined_by))
+    return parts
 
 
 def _groups_without(cluster: CheckedCluster, waits: Sequence[Wait]) -> Sequence[Group]:

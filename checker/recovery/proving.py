@@ -21,6 +21,7 @@ from clusterproof.checker.inputs.targets.subject import Subject
 from clusterproof.checker.interrupts import deferred_interrupts, dropped_when, was_interrupted
 from clusterproof.checker.recovery.alone import one_placement, played_alone, simulation_of
 from clusterproof.checker.recovery.cells import is_false_start, joined_cells, repeats, with_one_trace_for_each_cell
+from clusterproof.checker.recovery.delaying_quotas import divided_under_quotas
 from clusterproof.checker.recovery.event_search import EventResult, EventSearch
 from clusterproof.checker.recovery.guarantees import Guarantees
 from clusterproof.checker.recovery.guards import Guards
@@ -153,7 +154,11 @@ class _Simulations:
             self.interrupted.append(True)
         plan = with_new_nodes(plan, self._may_go_on)
         searches = self.of(plan)
-        return plan, searches if witnesses is None else self.with_the_room(witnesses, searches, bounds)
+        if witnesses is not None:
+            searches = self.with_the_room(witnesses, searches, bounds)
+        searches = divided_under_quotas(searches)
+        self._times |= {e.group: self._times[e.group.under_quota] for e in searches if e.group.under_quota}
+        return plan, searches
 
     def _confirmed(self, plan: EventPlan, room: Room) -> Witnesses:
         """Simulate the shortages that counting has found. They come first, because the report begins with them."""
@@ -363,7 +368,7 @@ def _progress_of(searches: Sequence[EventSearch], progress: ProgressLine) -> Cal
 def _joined(
     subject: Subject, plan: EventPlan, searches: Sequence[EventSearch], found: Sequence[EventResult]
 ) -> CheckResult:
-    are_groups = plan.groups[0].objects != subject.request.group
+    are_groups = plan.groups[0].objects != subject.request.group or any(each.group.under_quota for each in searches)
     result = joined(combined_results([*_without_partial_proofs(searches, found)], are_groups=are_groups))
     if subject.shares_timers and Reduction.COMPOSITION in result.reductions and OWN_TIMERS not in result.assumptions:
         result = attrs.evolve(result, assumptions=(*result.assumptions, OWN_TIMERS))

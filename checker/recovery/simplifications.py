@@ -30,6 +30,8 @@ class Cover(Enum):
     RUN_WITHOUT_SPARES = auto()
     RUN_WITH_GUESS = auto()
     """A simulation in which a guessed wait is declared."""
+    RUN_WITH_QUOTA = auto()
+    """A simulation of all workloads under the quota that the search replaces by delays: `delaying_quotas.py`."""
     WRITTEN_SEARCH = auto()
     """A search at the written size, because one placement does not stand for the others: `event_search.py`."""
     LARGEST_SEARCH = auto()

@@ -1,8 +1,13 @@
-"""The ResourceQuotas that no single event can reach.
+"""The ResourceQuotas that no single event can reach, and those that only delay new pods.
 
 The model has a pool of names for the pods of each workload, and a search that needs a further name proves nothing. If a
 quota holds all pools of its namespace at once, it refuses nothing, and the runs are the same without it. A pool has
 room for a successor of each pod. That covers surge pods, terminating pods, and a quota whose status lags behind.
+
+A smaller quota only delays new pods if it holds all replicas and any one rollout. A rollout strikes one workload, so it
+waits for nothing but the status of the quota, which takes no time. After another event, no controller has more active
+pods than replicas. So a missing pod fits once the deleted ones have stopped counting, which they also do on a lost
+node, and without an uncordon. `recovery/delaying_quotas.py` has the premises of that.
 
 Pools grow with further faults and actions, so only a check of single events may leave such a quota out.
 """
@@ -11,6 +16,7 @@ from __future__ import annotations
 
 from collections import Counter
 from collections.abc import Iterator, Mapping, Sequence
+from typing import NamedTuple
 
 import attrs
 
@@ -27,7 +33,12 @@ from clusterproof.models.kubernetes.api.jobs import CronJob
 from clusterproof.models.kubernetes.api.pods import REPLACED_TWICE
 from clusterproof.models.kubernetes.api.refs import Ref
 from clusterproof.models.kubernetes.api.status import PodStatus
-from clusterproof.models.kubernetes.decisions.resource_quota import COUNTED_KINDS, constraints, pod_compute_usage
+from clusterproof.models.kubernetes.decisions.resource_quota import (
+    COUNTED_KINDS,
+    constraints,
+    exceeded,
+    pod_compute_usage,
+)
 from clusterproof.models.kubernetes.manifests.limits import MAX_LISTED_NODES, Owner, pool_size
 from clusterproof.models.kubernetes.manifests.pod_specs import pod_origins
 from clusterproof.models.kubernetes.setup.constants.autoscalers import build_autoscalers, largest_sizes
@@ -50,8 +61,17 @@ class CountedPods:
     """Those that no model has: they are terminating, have ended, or belong to something else."""
 
 
-def unreachable_quotas(inputs: Inputs, dumped: CountedPods, request: Request) -> list[ResourceQuota]:
-    """The quotas that the model enforces, and that refuse nothing during any one event."""
+class HarmlessQuotas(NamedTuple):
+    """The quotas that the model enforces, and that keep out no pod forever during any one event."""
+
+    unreachable: list[ResourceQuota]
+    """They refuse nothing."""
+    delaying: list[ResourceQuota]
+    """They may refuse a pod while deleted ones still count."""
+
+
+def harmless_quotas(inputs: Inputs, dumped: CountedPods, request: Request) -> HarmlessQuotas:
+    """Compare each quota with all that its namespace may use."""
     manifests = as_stored([_at_largest_size(inputs.applied[0], dumped, request)], inputs.topology.kubernetes_version)[0]
     specs = {each.owner: each.template.spec for each in pod_origins(manifests)}
     nodes = _most_nodes(attrs.evolve(inputs, applied=(manifests,)), dumped, request)
@@ -60,12 +80,32 @@ def unreachable_quotas(inputs: Inputs, dumped: CountedPods, request: Request) ->
         if namespace in used:
             used[namespace].update(usage)
 
-    def may_refuse(quota: ResourceQuota) -> bool:
+    found = HarmlessQuotas([], [])
+    for quota in (each for each in manifests.resource_quotas if each.hard and not each.scoped):
         namespace = quota.metadata.namespace
-        is_unspecified = any(constraints(quota.hard, spec) for of, spec in specs.items() if of.namespace == namespace)
-        return is_unspecified or any(used[namespace][key] > allowed for key, allowed in quota.hard.items())
+        if any(constraints(quota.hard, spec) for of, spec in specs.items() if of.namespace == namespace):
+            continue
+        if not exceeded(quota.hard, {}, used[namespace]):
+            found.unreachable.append(quota)
+        elif not exceeded(quota.hard, {}, used[namespace] - _able_to_wait(manifests, specs, namespace)):
+            found.delaying.append(quota)
+    return found
 
-    return [each for each in manifests.resource_quotas if each.hard and not each.scoped and not may_refuse(each)]
+
+def _able_to_wait(manifests: api.Manifests, specs: Mapping[Ref, api.PodSpec], namespace: str) -> Counter[str]:
+    """What the pools of a namespace hold beyond all replicas and the largest rollout. Other kinds keep their pools."""
+    successors, rollout = Counter[str](), Counter[str]()
+    for owner, pods in pool_sizes([manifests], UserActions(), 0, {}):
+        if owner.metadata.namespace == namespace and isinstance(owner, api.Deployment | api.StatefulSet):
+            usage = pod_compute_usage(specs[Ref.to(owner)]) | {STORED_PODS: 0}  # a lost node keeps these forever
+            successors.update(_times(usage, pods - owner.replicas))
+            rollout |= Counter(_times(usage, _added_by_rollout(owner)))
+    return successors - rollout
+
+
+def _added_by_rollout(owner: api.Deployment | api.StatefulSet) -> int:
+    """All old pods of a Deployment may still be terminating beside the new ones. An ordinal has one pod at a time."""
+    return owner.replicas if isinstance(owner, api.Deployment) else 0
 
 
 def _at_largest_size(manifests: api.Manifests, dumped: CountedPods, request: Request) -> api.Manifests:

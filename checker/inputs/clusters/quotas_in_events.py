@@ -16,7 +16,7 @@ from clusterproof.checker.inputs.clusters.facts.injections import injectors_of
 from clusterproof.checker.inputs.clusters.inputs import Inputs
 from clusterproof.checker.inputs.clusters.present.owners import listed_pods, own_and_other_pods
 from clusterproof.checker.inputs.clusters.present.successors import Successor
-from clusterproof.checker.inputs.clusters.quota_reach import STORED_PODS, CountedPods, unreachable_quotas
+from clusterproof.checker.inputs.clusters.quota_reach import STORED_PODS, CountedPods, harmless_quotas
 from clusterproof.checker.inputs.targets.release import Release
 from clusterproof.checker.inputs.targets.request import RECOVERY, UNREACHABLE_QUOTAS, Request
 from clusterproof.groups import grouped
@@ -54,22 +54,27 @@ def with_quotas_for_events(inputs: Inputs, request: Request) -> Inputs:
         return inputs
     dumped = _counted_pods(inputs, limited)
     inputs = _with_dumped_sizes(inputs, dumped)
-    unreachable = unreachable_quotas(inputs, dumped, request)
+    unreachable, delaying = harmless_quotas(inputs, dumped, request)
     limits = _limits(inputs.applied[0], dumped, unreachable)
     inputs = attrs.evolve(inputs, invented=(*inputs.invented, *limits))
     if request.is_on(UNREACHABLE_QUOTAS, default=True) or len(inputs.applied) > 1:
         return inputs
-    return _without(inputs, {Ref.to(each) for each in unreachable})
+    inputs = attrs.evolve(inputs, delaying_quotas=frozenset(map(Ref.to, delaying)))
+    why = "is left out, because all pods of its namespace and their replacements fit within it"
+    return _without(inputs, {Ref.to(each) for each in unreachable}, why)
 
 
-def _without(inputs: Inputs, quotas: Collection[Ref]) -> Inputs:
+def without_delaying_quotas(inputs: Inputs) -> Inputs:
+    """The inputs for a search in which delays stand for these quotas."""
+    why = "holds all pods of its namespace and any one rollout, so the proofs let it delay new pods for any time"
+    return _without(inputs, inputs.delaying_quotas, why)
+
+
+def _without(inputs: Inputs, quotas: Collection[Ref], why: str) -> Inputs:
     """The inputs in which the model does not enforce some quotas."""
     (manifests,) = inputs.applied
     kept = tuple(_unenforced(each) if Ref.to(each) in quotas else each for each in manifests.resource_quotas)
-    lines = (
-        DetailLine(f"{each} is left out, because all pods of its namespace and their replacements fit within it.")
-        for each in sorted(map(str, quotas))
-    )
+    lines = (DetailLine(f"{each} {why}.") for each in sorted(map(str, quotas)))
     applied = (attrs.evolve(manifests, resource_quotas=kept),)
     return attrs.evolve(inputs, applied=applied, assumed=(*inputs.assumed, *lines))
 

@@ -35,7 +35,7 @@ from clusterproof.checker.inputs.clusters.parameters import SIZES
 from clusterproof.checker.inputs.clusters.placement import Placement
 from clusterproof.checker.inputs.clusters.present.record import Present
 from clusterproof.checker.inputs.clusters.presets import with_check_preset, with_enough_workers, with_events_preset
-from clusterproof.checker.inputs.clusters.quotas_in_events import with_quotas_for_events
+from clusterproof.checker.inputs.clusters.quotas_in_events import with_quotas_for_events, without_delaying_quotas
 from clusterproof.checker.inputs.clusters.running_cluster import running_cluster
 from clusterproof.checker.inputs.clusters.settings import SCHEDULERS
 from clusterproof.checker.inputs.clusters.user_actions import Names
@@ -44,6 +44,7 @@ from clusterproof.checker.inputs.targets.errors import UsageError, unknown
 from clusterproof.checker.inputs.targets.object_names import objects_called
 from clusterproof.checker.inputs.targets.release import Release
 from clusterproof.checker.inputs.targets.request import (
+    DELAYING_QUOTAS,
     NEW_NODES,
     OWN,
     OWN_NODES,
@@ -220,6 +221,9 @@ class WholeCluster:
         """The objects and the nodes of the group that a request names. Raises UsageError for an unknown object."""
         if missing := set(request.group) - self.names:
             raise unknown("object", min(missing), sorted(self.names))
+        if DELAYING_QUOTAS in request.settings:
+            others = {key: value for key, value in request.settings.items() if key != DELAYING_QUOTAS}
+            return without_delaying_quotas(self.inputs_for(attrs.evolve(request, settings=others)))
         of_nodes = self._has_own_nodes(request), *map(request.settings.get, (SPARE_WORKERS, OWN_NODES, ROOM, PLACEMENT))
         key = request.group, fixed_size(request), of_nodes, request.settings.get(NEW_NODES), loses_a_zone(request)
         if key not in self._parts:

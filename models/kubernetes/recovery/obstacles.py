@@ -45,6 +45,13 @@ def obstacles(states: Sequence[Cluster], event: Action[Any]) -> Iterator[str]:
         yield from _evictions_of(spec, scope, loses_node=loses_node)
 
 
+def may_replace_again(scope: ClusterScope, *, loses_node: bool) -> bool:
+    """Whether the successor of a pod may be evicted or rejected in turn. True is the cautious answer."""
+    return any(
+        each.node_name or any(_evictions_of(each, scope, loses_node=loses_node)) for each in possible_specs(scope)
+    )
+
+
 def _shares_with_daemons(scope: ClusterScope) -> bool:
     """Its sync may fail, and then leaves a status that depends on the order of the first deployment."""
     daemons = {p for each in scope.daemon_sets.values() for pool in each.pods.values() for p in pool}

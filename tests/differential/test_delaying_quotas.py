@@ -1,0 +1,268 @@
+"""Workloads that are searched with delays in place of their quota get the cells of the joined search."""
+
+import random
+from collections import Counter
+from pathlib import Path
+
+import pytest
+from hypothesis import strategies as st
+from support.harness.commands import run_command, run_on
+from support.harness.effort import for_drawn, minimum
+from support.kubernetes import builder
+from support.kubernetes.builder import HOSTNAME, app, as_text, budget, node, quota, requests, webhook, workload
+from support.kubernetes.recovery import proof_of, systems_of
+from support.kubernetes.small_clusters import OF_SPECS, small
+
+from clusterproof import System, testing
+from clusterproof.checker.inputs.clusters import quota_reach
+from clusterproof.checker.recovery import delaying_quotas, event_search, proving
+from clusterproof.checker.recovery.plan import WorkloadGroup
+from clusterproof.checker.recovery.scenarios.beside_proofs import RunsBesideProofs
+from clusterproof.models.kubernetes.one_way_needs import Delay, with_delays, without_uncordon
+
+pytestmark = [pytest.mark.slow, pytest.mark.usefixtures("in_empty_folder")]
+
+PLAIN, BUT, REFUTED = "PROVED", "PROVED, but", "REFUTED"
+JOINED = "--set unreachable_quotas=on"
+API, WEB, ROOMY = workload("api"), workload("web"), quota({"pods": 3})
+PINNED = workload("web", pod={"nodeSelector": {HOSTNAME: "worker-1"}})
+
+
+def shown(options: str, *objects) -> list[str]:
+    """Return the words of the cells."""
+    return [each["shown"] for each in run_on(f"check --cores 1 --event {options}", *objects).data["cells"]]
+
+
+@pytest.fixture
+def searched(monkeypatch) -> list[System]:
+    """Return the list that gets the system of each search."""
+    found = []
+
+    def noting(system, delays):
+        found.append(with_delays(system, delays))
+        return found[-1]
+
+    monkeypatch.setattr(event_search, "with_delays", noting)
+    return found
+
+
+@pytest.fixture
+def blind(monkeypatch):
+    """Let all simulations and scenarios pass, because they would hide a false proof."""
+
+    def passing(_plan, group, _simulation, may_play, _waiting):
+        for question in group.questions:
+            may_play(question)
+        return ()
+
+    monkeypatch.setattr(proving, "played_alone", passing)
+    monkeypatch.setattr("clusterproof.checker.recovery.variants.played_alone", lambda *_: ())
+    monkeypatch.setattr(RunsBesideProofs, "_wanted", lambda *_: set())
+
+
+def has_quota(system: System) -> bool:
+    """Whether a system enforces a quota."""
+    return bool(system.initial_states[0].scope.quotas)
+
+
+# ---------------------------------------------------------------- the comparison
+
+WORDS = ("pause", "budget", "half", "pinned", "impatient", "tolerant", "init", "port", "spread", "lock")
+
+
+def drawn_input(chance: random.Random) -> tuple[str, str]:
+    """Draw the options and the manifests for two workloads, under a quota that may just hold them and a rollout."""
+    sizes = chance.choice([[1, 1], [1, 1], [2, 1]])
+    kinds = [chance.choice(("deployment", "deployment", "ordered", "parallel")) for _ in sizes]
+    pairs = [*zip(kinds, sizes, strict=True)]
+    words = (" ".join([k, str(n), *chance.sample((*WORDS, *OF_SPECS[k]), chance.randrange(3))]) for k, n in pairs)
+    pods = sum(sizes) + max(n if k == "deployment" else 0 for k, n in pairs) - (chance.random() < 0.1)
+    limit = quota({"count/pods" if chance.random() < 0.1 else "pods": pods})
+    event = chance.choice(("upgrade", "upgrade", "worker-lost", "rollout", "container-crash"))
+    return f"{event} {chance.choice(('', '--workers 2'))} --bound states=5000", small(*words, more=(limit,)).text()
+
+
+@pytest.mark.usefixtures("blind")
+def test_drawn_workloads_get_the_cells_of_the_joined_search(searched):
+    """Each cell that the joined search decides has the same word, and many inputs are really divided."""
+    counts = Counter()
+
+    @for_drawn(16, st.randoms(use_true_random=True).map(drawn_input))
+    def compare(drawn: tuple[str, str]) -> None:
+        options, text = drawn
+        searched.clear()
+        apart = shown(options, text)
+        if not all(map(has_quota, searched)):
+            for own, together in zip(apart, shown(f"{options} {JOINED}", text), strict=True):
+                assert together in (own, "UNDETERMINED")
+                counts[together] += 1
+
+    compare()
+    assert counts[PLAIN] >= minimum(8)
+
+
+def rests_of_one(system: System) -> set[tuple]:
+    """Return how the pods of the workload `one` may rest, each time with whether the run may end there."""
+    reduced, found, keys = proof_of(system).reduced, set(), set()
+    rows = [*reduced.compiled.initial_rows()]
+    while rows:
+        if (key := reduced.key(row := rows.pop())) in keys:
+            continue
+        keys.add(key)
+        steps = reduced.steps(row)
+        rows += (each.row for each in steps)
+        if not any(each.instance.urgent for each in steps):
+            c = reduced.compiled.schema.state(row)
+            nodes = {n: (c.machines[n].up, c.nodes[n].unschedulable) for n in c.nodes}
+            pods = sorted(repr((nodes.get(e.node), e.ready, e.deleting)) for p, e in c.pods.items() if "one" in p)
+            found |= {(False, *pods), (all(each.instance.fairness is None for each in steps), *pods)}
+    return found
+
+
+@pytest.mark.parametrize(("event", "start"), [("upgrade", "drain"), ("worker-lost", "crash-node")])
+def test_only_the_delays_give_a_workload_all_its_resting_states(event, start, searched, monkeypatch):
+    """A workload rests and ends under the quota only as it does in its own search, unless that lacks the delays."""
+    cluster = small("deployment 1 pause", "deployment 1 pause", more=(ROOMY,), workers=2)
+    joined = rests_of_one(next(systems_of(cluster, [start])))
+
+    def alone() -> set[tuple]:
+        searched.clear()
+        shown(f"{event} --workers 2", cluster.text())
+        assert not any(map(has_quota, searched))
+        return set().union(*(rests_of_one(each) for each in searched if "one" in each.initial_states[0].deployments))
+
+    assert joined <= alone()
+    monkeypatch.setattr(WorkloadGroup, "quota_delay", lambda *_: Delay.NONE)
+    assert not joined <= alone()
+
+
+@pytest.mark.usefixtures("blind")
+@pytest.mark.parametrize(
+    ("event", "hard", "name", "planted"),
+    [("rollout", {"pods": 2}, "_added_by_rollout", lambda _: 0), ("worker-lost", {"count/pods": 3}, "STORED_PODS", "")],
+    ids=["a rollout needs nothing", "stored pods stop counting"],
+)
+def test_a_mistake_in_the_count_gives_a_false_proof(event, hard, name, planted, monkeypatch):
+    """The search alone refutes the input, and proves it once the mistake is planted."""
+    assert shown(event, API, WEB, quota(hard)) == [REFUTED, REFUTED]
+    monkeypatch.setattr(quota_reach, name, planted)
+    assert shown(event, API, WEB, quota(hard)) == [PLAIN, PLAIN]
+
+
+# ---------------------------------------------------------------- the premises
+
+DELETIONS = [{"apiGroups": [""], "apiVersions": ["v1"], "operations": ["DELETE"], "resources": ["pods"]}]
+GUARD = webhook("gate", rules=DELETIONS, objectSelector={"matchLabels": {"app": "web"}})
+RETURNING = workload(pod={"tolerations": [{"operator": "Exists", "effect": "NoSchedule"}]})
+LARGE = [workload(name, requests(cpu="600m")) for name in ("api", "web")]
+URGENT = workload("db", pod={"priorityClassName": "system-cluster-critical", **builder.apart("web")})
+
+
+def nodes_of(cpu: int) -> list:
+    """Return two workers."""
+    return [node(name, size={"cpu": cpu, "memory": "8Gi"}) for name in ("n1", "n2")]
+
+
+KEPT = {
+    "guarded deletions": (
+        "upgrade",
+        [API, WEB, app("gate"), GUARD, quota({"pods": 4})],
+        "_deleted_pods_stop_counting",
+        True,
+    ),
+    "endless evictions": ("worker-lost", [API, RETURNING, ROOMY], "_deleted_pods_stop_counting", True),
+    "full nodes": ("upgrade", [*LARGE, *nodes_of(1), ROOMY], "_may_lack_capacity", False),
+    "preemption": ("upgrade", [API, WEB, URGENT, quota({"pods": 4})], "_may_lack_capacity", False),
+    "a Job under a budget": (
+        "upgrade",
+        [API, WEB, builder.job("once"), budget("once", {"job-name": "once"}), quota({"pods": 6})],
+        "_can_stand_alone",
+        True,
+    ),
+    "a second quota": ("upgrade", [API, WEB, ROOMY, builder.with_metadata(quota({"pods": 2}), name="tight")], "", None),
+    "an added fault": ("upgrade --fault crash-container=1", [API, WEB, ROOMY], "", None),
+    "an added property": ("upgrade --property quotas-are-kept", [API, WEB, ROOMY], "", None),
+    "nodes of a given size": ("upgrade --workers 2 --set node_cpu=1", [*LARGE, ROOMY], "", None),
+}
+"""The options and the objects, the function that keeps them together, and its wrong answer."""
+
+
+@pytest.mark.usefixtures("blind")
+@pytest.mark.parametrize("name", KEPT)
+def test_a_group_keeps_its_quota_without_a_premise(name, searched, monkeypatch):
+    """Every search has the quota, until a mistake is planted in the condition."""
+    options, objects, condition, wrong = KEPT[name]
+    shown(f"{options} --bound states=200", *objects)
+    assert {*map(has_quota, searched)} == {True}
+    if condition:
+        monkeypatch.setattr(delaying_quotas, condition, lambda *_: wrong)
+        shown(f"{options} --bound states=200", *objects)
+        assert not all(map(has_quota, searched))
+
+
+@pytest.mark.parametrize(
+    "objects",
+    [
+        [*LARGE, *nodes_of(4), ROOMY],
+        [API, WEB, builder.cron_job(builder.job(), "0 * * * *"), quota({"pods": 9})],
+        [API, WEB, builder.autoscaler(1, 2), quota({"pods": 5})],
+    ],
+    ids=["nodes with capacity", "a CronJob", "an autoscaler"],
+)
+def test_a_roomy_quota_changes_no_cell(objects, searched):
+    """The cells are those without the quota, and no search has it."""
+    assert shown("upgrade", *objects) == shown("upgrade", *objects[:-1])
+    assert not any(map(has_quota, searched))
+
+
+# ---------------------------------------------------------------- failures, and the record
+
+
+def test_a_failure_without_the_quota_is_no_finding(monkeypatch):
+    """If only the delayed search fails, the joined search proves the cell."""
+    monkeypatch.setattr(event_search, "with_delays", lambda system, late: without_uncordon(system) if late else system)
+    assert shown("upgrade --workers 2", API, PINNED, ROOMY) == [PLAIN, PLAIN]
+    monkeypatch.setattr(event_search, "_needs_the_quota", lambda *_: False)
+    assert shown("upgrade --workers 2", API, PINNED, ROOMY) == [PLAIN, "UNDETERMINED"]
+
+
+@pytest.mark.parametrize("is_blind", [False, True])
+def test_a_counterexample_has_the_quota(is_blind, request, searched):
+    """A flaw refutes only its own workload, by a trace that replays, whether a simulation or a search finds it."""
+    if is_blind:
+        request.getfixturevalue("blind")
+    assert shown("upgrade --out traces", API, WEB, budget(minAvailable=1), ROOMY) == [PLAIN, REFUTED]
+    assert any(map(has_quota, searched)) == is_blind
+    traces = [*Path("traces").glob("*.json")]
+    assert {run_command("replay", str(each)).code for each in traces} == {0}
+    assert all("quotas[team]" in each.read_text(encoding="utf-8") for each in traces)
+
+
+def test_the_parts_share_the_uncordon():
+    """A pod that needs its drained worker gets a caveat if another part blocks the drain."""
+    assert shown("upgrade --workers 2", API, budget("api", minAvailable=1), PINNED, ROOMY) == [REFUTED, BUT]
+    assert shown("upgrade --workers 2", API, budget("api"), PINNED, ROOMY) == [PLAIN, PLAIN]
+
+
+def test_a_group_that_is_too_large_to_simulate_keeps_the_record(monkeypatch):
+    """Its parts are proved with a caveat."""
+    monkeypatch.setattr(WorkloadGroup, "exceeds_the_model", property(lambda group: len(group.workloads) > 1))
+    assert shown("rollout", API, WEB, ROOMY) == [BUT, BUT]
+
+
+def test_a_change_to_one_workload_can_refute_another():
+    """With --from, a further replica that fills the quota has all its workloads checked again."""
+    Path("old.yaml").write_text(as_text(API, WEB, ROOMY), encoding="utf-8")
+    assert shown("rollout --from old.yaml", API, WEB, ROOMY) == ["unchanged", "unchanged"]
+    assert shown("rollout --from old.yaml", workload("api", replicas=2), WEB, ROOMY) == [REFUTED, REFUTED]
+
+
+def test_a_python_test_gets_the_delays(searched):
+    """`testing.check` divides the group as the command does."""
+    testing.check(testing.system_from(manifests=as_text(API, WEB, ROOMY), events=["upgrade"]))
+    assert [(has_quota(each), bool(each.delayed)) for each in searched] == [(False, True)] * 2
+
+
+def test_nobody_can_drop_the_quota_without_the_delays():
+    """The setting of these searches is unknown to users."""
+    assert run_on("check --event upgrade --set delaying_quotas=off", API, WEB, ROOMY).code == 2
