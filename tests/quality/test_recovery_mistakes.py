@@ -12,7 +12,7 @@ from support.kubernetes.small_clusters import SmallCluster, small
 from clusterproof.checker.search.engines.termination.reduced_steps import DeclinedError, ReducedSteps
 from clusterproof.checker.search.symmetry.state_keys import StateKeys
 from clusterproof.models.kubernetes.components import replicaset_controller, taint_eviction
-from clusterproof.models.kubernetes.recovery import declarations, equal_states
+from clusterproof.models.kubernetes.recovery import declarations, equal_states, obstacles
 from clusterproof.models.kubernetes.recovery.first_steps import Conditions, first_steps
 
 Plant = Callable[[pytest.MonkeyPatch], None]
@@ -121,6 +121,16 @@ MISTAKES = {
         "drain",
         small("deployment 1 pause", "deployment 1 pause", more=(builder.quota({"pods": 3}),)),
     ),
+    "a pod that a quota keeps out is no obstacle": (
+        answering(obstacles, "_lacks_pods", False),
+        "rollout",
+        small("daemon 1 two-at-once", "daemon 1", workers=2, more=(builder.quota({"pods": 2}),)),
+    ),
+    "a DaemonSet may share a budget": (
+        answering(obstacles, "_shares_with_daemons", False),
+        "drain",
+        small("ordered 2 common-budget", "daemon 1 no-probe", workers=2),
+    ),
     "no pod seeks another": (
         answering(Conditions, "is_sought", False),
         "drain",
@@ -152,3 +162,23 @@ def test_pods_compete_for_a_shared_disk(monkeypatch: pytest.MonkeyPatch) -> None
     assert mistakes_in(cluster, "drain") == {}
     answering(Conditions, "may_take_disk", False)(monkeypatch)
     assert mistakes_in(cluster, "drain")
+
+
+@pytest.mark.slow
+def test_a_creation_races_with_a_rising_usage(monkeypatch: pytest.MonkeyPatch) -> None:
+    """A pod may be created before its quota counts the pods of a returning node again."""
+    cluster = small(
+        "deployment 1 no-probe", "deployment 1 no-probe beside-one", workers=2, more=(builder.quota({"pods": 2}),)
+    )
+    system = next(systems_of(cluster, [REBOOT]))
+    assert compared(proof_of(system), 25_000).mistakes == {}
+    answering(Conditions, "only_frees", True)(monkeypatch)
+    assert compared(proof_of(system), 25_000).mistakes
+
+
+def test_the_last_pod_under_a_shared_budget_leaves_in_all_orders(monkeypatch: pytest.MonkeyPatch) -> None:
+    """No input is known that loses a resting state without this condition, so only the number of states shows it."""
+    system = next(systems_of(small("deployment 1 common-budget", "deployment 1"), ["drain"]))
+    states = len(proof_of(system).seen)
+    answering(Conditions, "may_shrink_budget", False)(monkeypatch)
+    assert len(proof_of(system).seen) < states
