@@ -131,6 +131,14 @@ class EventSearch:
         """The ordinary request that its traces keep."""
         return self.plan.request_for(self.group, [self.question])
 
+    @property
+    def why_joined(self) -> str:
+        """The sentence that says what has joined its workloads; empty if nothing has."""
+        has_several = sum(map(is_workload, self.group.objects or self.plan.whole.names)) > 1
+        if not (has_several and self.group.joined_by):
+            return ""
+        return f"Several workloads are searched together, because {self.group.joined_by}."
+
     def run(self, check: OneCheck, bounds: Bounds, progress: ShowProgress) -> EventResult:
         """Build its system and search it. The audit is divided among all searches of the plan."""
         if self.is_decided:
@@ -177,11 +185,12 @@ class EventSearch:
         separate = may_divide(self.plan.request)
         preparation = Preparation(bounds=bounds, separate_groups=separate, known_models=self.plan.known_models)
         subject = with_time_left(self.plan.subject_for(request, preparation), bounds, preparation)
-        system = subject.system if self.has_uncordon else without_uncordon(subject.system)
+        system = subject.system
         # No simulation answers for a search of excuses, and separate groups each have fewer pods.
         is_exempt = request.properties == (NEEDS_NO_EXCUSE,) or subject.groups
-        if self.limit_if_large is LimitKind.LARGE_SEARCH and not is_exempt:
-            system = with_allowed_work(self.plan.request, system)
+        if self.limit_if_large is LimitKind.LARGE_SEARCH:
+            system = with_allowed_work(self.plan.request, subject, counts_pods=not is_exempt)
+        system = system if self.has_uncordon else without_uncordon(system)
         subject = attrs.evolve(subject, system=with_delays(system, delays))
         is_final = not (
             delays or self.group.judged_elsewhere or self.unanswered or self.plan.whole.inputs.has_real_nodes
@@ -293,10 +302,9 @@ class EventSearch:
     def _reason(self, one: PropertyResult, result: CheckResult) -> str:
         """A search that is too large names what has joined its workloads."""
         is_stopped = any(stopped_by(each.cut) in TOO_LARGE for each in result.explorations)
-        has_several = sum(map(is_workload, self.group.objects or self.plan.whole.names)) > 1
-        if one.verdict is not Verdict.UNDETERMINED or not (is_stopped and has_several and self.group.joined_by):
+        if one.verdict is not Verdict.UNDETERMINED or not (is_stopped and self.why_joined):
             return one.reason
-        return joined_reasons([one.reason, f"Several workloads are searched together, because {self.group.joined_by}."])
+        return joined_reasons([one.reason, self.why_joined])
 
     def _compared(self, result: CheckResult) -> tuple[CheckResult, list[PropertyResult]]:
         """The verdicts of the search and of the simulator. A contradiction is an ERROR, and no other proof stands.

@@ -13,6 +13,7 @@ import attrs
 
 from clusterproof.checker.check.obligations import Obligations
 from clusterproof.checker.inputs.targets.request import Request
+from clusterproof.checker.inputs.targets.subject import Subject
 from clusterproof.checker.recovery.additions import Additions
 from clusterproof.checker.recovery.questions import Question
 from clusterproof.checker.results.reasons import ONLY_SIMULATED, joined_reasons, parts_of
@@ -32,15 +33,22 @@ MAX_WORK = 280_000
 
 Up to 14 pods keep all their states. That is about the largest Deployment whose rollout or reboot fits in them.
 """
+GENERAL_STATES_FACTOR = 10
+"""Both count the states of the engine `termination`. The general engines find about this many for the same work."""
+MAX_GENERAL_PODS = 3
+"""With more pods, that factor shrinks in proportion. For 20 pods, ten times the states took 42 seconds and 1 GiB."""
 MAX_ADDED_STATES = 100_000
 """Without that setting, the allowance of a search that `--event all` adds for a circular wait."""
 
 
-def _has_allowance(request: Request) -> bool:
-    """Whether the setting applies. The simulations need a clock, and play no fault or action that the user names."""
+def can_be_simulated(request: Request) -> bool:
+    """Whether the setting can apply. The simulations need a clock, and play no fault or action that the user names."""
     has_more = Additions.of(request).has_further_events
-    is_played = bool(request.events) and not has_more and request.settings.get("timing") != "untimed"
-    return request.simulates_large_searches and is_played
+    return bool(request.events) and not has_more and request.settings.get("timing") != "untimed"
+
+
+def _has_allowance(request: Request) -> bool:
+    return request.simulates_large_searches and can_be_simulated(request)
 
 
 def bounds_of_check(request: Request, bounds: Bounds) -> Bounds:
@@ -63,15 +71,21 @@ def allowance_of(request: Request, question: Question, bounds: Bounds) -> tuple[
     return bounds, None
 
 
-def with_allowed_work(request: Request, system: System[Any]) -> System[Any]:
-    """The system of a search that the setting may end, with fewer states if it has many pods.
+def with_allowed_work(request: Request, subject: Subject, *, counts_pods: bool) -> System[Any]:
+    """The system of a search that the setting may end, with fewer states the more each of them costs.
 
     A bound on states that the user has given stays. The placements are found before, because all events share them.
     """
+    system = subject.system
     if request.bounds.get("states") or system.bounds.states != MAX_STATES:
         return system
-    states = min(MAX_STATES, MAX_WORK // max(1, len(system.initial_states[0].pods)))
-    return attrs.evolve(system, bounds=attrs.evolve(system.bounds, states=states))
+    pods = max(1, len(system.initial_states[0].pods))
+    if counts_pods:
+        system = attrs.evolve(system, bounds=attrs.evolve(system.bounds, states=min(MAX_STATES, MAX_WORK // pods)))
+    if subject.incomplete:  # without all placements, more states would prove nothing
+        return system
+    factor = GENERAL_STATES_FACTOR * MAX_GENERAL_PODS // max(pods, MAX_GENERAL_PODS)
+    return attrs.evolve(system, general_states_factor=max(1, factor))
 
 
 def is_too_large(one: PropertyResult) -> bool:

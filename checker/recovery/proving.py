@@ -25,6 +25,7 @@ from clusterproof.checker.recovery.event_search import EventResult, EventSearch
 from clusterproof.checker.recovery.guarantees import Guarantees
 from clusterproof.checker.recovery.guards import Guards
 from clusterproof.checker.recovery.large_searches import bounds_of_check
+from clusterproof.checker.recovery.long_searches import LongSearches
 from clusterproof.checker.recovery.plan import EventPlan, WorkloadGroup
 from clusterproof.checker.recovery.playback import Playback
 from clusterproof.checker.recovery.questions import Question
@@ -79,11 +80,12 @@ def check_events(
     with deferred_interrupts() as interrupted:
         simulations = _Simulations(scheduler=scheduler, progress=progress, interrupted=interrupted)
         plan, searches = simulations.prepared(plan, subject.system.bounds)
-        has_failed = simulations.as_written(runs, searches)
-    if interrupted or (check.stop_at_first and (has_failed or any(each.refuted for each in searches))):
+        failed = simulations.as_written(runs, searches)
+    if interrupted or (check.stop_at_first and (failed or any(each.refuted for each in searches))):
         found = [each.skipped(INTERRUPTED if interrupted else FIRST_REFUTATION) for each in searches]
     else:
-        found = scheduler.run(searches, _progress_of(searches, progress), simulations.times_of(searches))
+        advising = attrs.evolve(scheduler, progress=LongSearches(searches, bounds, progress, failed).show)
+        found = advising.run(searches, _progress_of(searches, progress), simulations.times_of(searches))
         search_others = partial(_searched_quietly, scheduler, subject.system.bounds)
         found = with_drains_of_others(plan, dict(zip(searches, found, strict=True)), scheduler, search_others)
         found = [each.simulated or each for each in found]
@@ -231,10 +233,10 @@ class _Simulations:
         searches = with_whole_searches(searches, self.of, prove)
         return in_every_placement(searches, prove) if self.scheduler.check.is_strict else searches
 
-    def as_written(self, runs: RunsBesideProofs, searches: Sequence[EventSearch]) -> bool:
-        """Play the scenarios of tied workloads, which a large search must not leave without time. True if one fails."""
+    def as_written(self, runs: RunsBesideProofs, searches: Sequence[EventSearch]) -> set[WorkloadGroup]:
+        """The groups that fail the scenarios of tied workloads, which a large search must not leave without time."""
         if not self._may_go_on():
-            return False
+            return set()
         unbroken = (each for each in searches if not each.refuted)
         groups = {(row, e.question.event): e.group for e in unbroken for row in e.group.rows(e.question)}
         refuted = runs.before_the_searches(groups, SIMULATED_SHARE)
@@ -242,7 +244,7 @@ class _Simulations:
             self._note(one)
             for cell in one.traces[0].cells:
                 self._times[groups[cell]].note_refutation()
-        return bool(refuted)
+        return {groups[cell] for one in refuted for cell in one.traces[0].cells}
 
     def times_of(self, searches: Sequence[EventSearch]) -> list[GroupTime]:
         """For each search, the time of its group. A simulated shortage lets it begin, too."""

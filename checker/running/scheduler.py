@@ -8,15 +8,20 @@ from typing import Protocol, Self, TypeVar
 
 import attrs
 
+from clusterproof.checker import work_clock
 from clusterproof.checker.results.stop_reason import FIRST_REFUTATION, StoppedBy, StopReason
 from clusterproof.checker.running.joined_groups import GroupResult
 from clusterproof.checker.running.one_check import OneCheck
 from clusterproof.checker.search.shared.batches import Allowance
 from clusterproof.checker.search.shared.machines import Machines, Share, ShowProgress
 from clusterproof.checker.search.shared.parallel import ParallelSearches
+from clusterproof.checker.search.shared.search_options import Progress
 from clusterproof.checker.search.shared.time_left import GroupTime, TimeLeft
 from clusterproof.data_classes import frozen
 from clusterproof.system import Bounds
+
+LONG_SECONDS = 10.0
+"""After this time, the progress of a search calls it long. No result depends on that."""
 
 Result_co = TypeVar("Result_co", bound=GroupResult, covariant=True)
 Result = TypeVar("Result", bound=GroupResult)
@@ -123,6 +128,11 @@ def _with_limit_of_group(found: Result, allowance: Allowance, group: GroupTime) 
 def _run(
     searches: Sequence[Search[Result]], numbers: Sequence[int], check: OneCheck, share: Share, progress: ShowProgress
 ) -> Result:
-    number = numbers[share.number]
+    number, started = numbers[share.number], work_clock.now()
+
+    def show(now: Progress) -> None:
+        is_long = work_clock.now() - started >= LONG_SECONDS
+        progress(attrs.evolve(now, long_searches=(number,) if is_long else ()))
+
     kept = check.checkpoints and check.checkpoints.of_part(number + 1)
-    return searches[number].run(attrs.evolve(check, checkpoints=kept, workers=share.workers), share.bounds, progress)
+    return searches[number].run(attrs.evolve(check, checkpoints=kept, workers=share.workers), share.bounds, show)

@@ -23,7 +23,10 @@ from support.kubernetes.builder import (
 
 from clusterproof.checker.answering import check_trials
 from clusterproof.checker.recovery import large_searches
+from clusterproof.checker.running import scheduler
 from clusterproof.checker.running.simulation import Simulation
+from clusterproof.checker.search.shared.search_options import Progress
+from clusterproof.checker.search.shared.stopping import Watchdog
 from clusterproof.models.kubernetes.api.topology import NodeSpec, Topology
 from clusterproof.models.kubernetes.setup.initial.groups import independent_groups
 from clusterproof.models.kubernetes.state.user_actions import UserActions
@@ -99,6 +102,64 @@ def test_more_pods_get_fewer_states(check, monkeypatch, words, lines, word):
 
     assert (run.code, run.cell("web", "rollout")["shown"], run.cell("cart", "rollout")["shown"]) == (0, word, "PROVED")
     assert (20 in [each["states"] for each in run.data["explorations"]]) == (word == "simulated")
+
+
+@pytest.mark.slow
+@pytest.mark.parametrize(
+    ("words", "states"), [("", 20), ("--orders all", 100), ("--orders all --bound states=3000", 3000)]
+)
+def test_cheaper_states_get_a_larger_allowance(check, monkeypatch, words, states):
+    """The general engines get five times the states for six pods, but never more than the user has allowed."""
+    monkeypatch.setattr(large_searches, "MAX_STATES", 3000)
+    monkeypatch.setattr(large_searches, "MAX_WORK", 6 * 20)
+
+    run = check(words, LARGE)
+
+    assert (run.code, run.cell("web", "rollout")["shown"]) == (0, "simulated")
+    assert [each["states"] for each in run.data["explorations"]] == [states]
+
+
+@pytest.mark.slow
+@pytest.mark.parametrize(("factor", "word"), [(1, "simulated"), (large_searches.GENERAL_STATES_FACTOR, "PROVED")])
+def test_a_declined_search_gets_the_larger_allowance(check, monkeypatch, factor, word):
+    """A single pod keeps its proof although an obstacle leaves its search to the general engines."""
+    monkeypatch.setattr(large_searches, "GENERAL_STATES_FACTOR", factor)
+    monkeypatch.setattr(large_searches, "MAX_WORK", 30)
+
+    run = check("", workload(pod={"nodeName": "worker-1"}))
+
+    assert (run.code, run.cell("web", "rollout")["shown"]) == (0, word)
+
+
+@pytest.fixture
+def long_searches(monkeypatch):
+    """Let every search count as long, and report its progress at once."""
+    poll = Watchdog.poll
+
+    def polling(self, *arguments, **keywords):
+        if self.options.progress:
+            self.options.progress(Progress(states=1, rate=1, frontier=1, depth=1, elapsed_seconds=1))
+        return poll(self, *arguments, **keywords)
+
+    monkeypatch.setattr(scheduler, "LONG_SECONDS", 0)
+    monkeypatch.setattr(Watchdog, "poll", polling)
+
+
+@pytest.mark.slow
+@pytest.mark.usefixtures("long_searches")
+@pytest.mark.parametrize(
+    ("lines", "least", "expected"),
+    [("", 0, [1, 1, 1]), ("", 2, [1, 1, 0]), (SETTING, 0, [0, 0, 0])],
+    ids=["passing", "flawed", "bounded"],
+)
+def test_a_long_search_gives_advice(check, lines, least, expected):
+    """Without a state limit, it names its tie and a bound once, and the setting only if its simulations have passed."""
+    team = {"team": "shop"}
+    tied = (workload(name, labels={"app": name, **team}) for name in ("web", "cart"))
+
+    run = check("--event upgrade --try-fixes off", *tied, budget("shop", team, minAvailable=least), lines=lines)
+
+    assert [run.err.count(each) for each in ("PodDisruptionBudget/shop", "--bound", SETTING)] == expected
 
 
 @pytest.mark.slow

@@ -169,6 +169,14 @@ class ProgressLine:
             self._erase()
             print(f"clusterproof: {shown(text)}", file=self.stream, flush=True)
 
+    def advise(self, text: str) -> None:
+        """Print such a line above the findings, unless the fixes are being tried."""
+        if self.shows_findings:
+            has_preview = self._lines_above > 0
+            self.say(text)
+            if has_preview:
+                self.preview(self._known_lines)
+
     def _text_after_refutation(self) -> str:
         return f"{self._activity}, {self._cells_done()}{self._elapsed()} (Ctrl-C ends the search)"
 

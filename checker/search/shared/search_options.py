@@ -27,6 +27,8 @@ class Progress:
     """The number of states that are found but not expanded."""
     depth: int
     elapsed_seconds: float
+    long_searches: tuple[int, ...] = ()
+    """In a list of searches, the numbers of those that have been running for long."""
 
 
 @frozen(kw_only=True)
