@@ -86,6 +86,7 @@ def cluster_scope(request: Request, inputs: Inputs, names: Names | None = None) 
         traffic=traffic_of(request, inputs.applied, default_on=needs_delays),
         fewer_placements=request.release >= Release.V0_5,
         compares_whole_names=request.release >= Release.V0_6,
+        ignores_namesakes=request.release >= Release.V0_8,
         as_in_first_release=request.release is Release.V0_1,
         reductions=request.reductions,
         **allowed,

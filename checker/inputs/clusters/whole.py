@@ -236,7 +236,9 @@ class WholeCluster:
         )
         if request.choice(ROOM, SHARED, OWN) == OWN:
             inputs = _with_new_nodes(self.inputs_for(plain).restricted(request.group or self.names), request)
-            topology = own_nodes(inputs.topology, inputs.applied[0], self.dumped, keeps_all=_keeps_all_nodes(request))
+            topology = own_nodes(
+                inputs.topology, inputs.applied[0], self.dumped, request.release, keeps_all=_keeps_all_nodes(request)
+            )
             if loses_a_zone(request):
                 topology = with_labels_of(inputs.topology, topology)
             return attrs.evolve(inputs, topology=topology, assumed=(*inputs.assumed, COUNTED_ROOM))
@@ -260,7 +262,7 @@ class WholeCluster:
         inputs = _at_size(self._around(request).restricted(request.group), request)
         if _keeps_all_nodes(request):
             return inputs
-        return attrs.evolve(inputs, topology=few_of_each_kind(inputs.topology, inputs.applied[0]))
+        return attrs.evolve(inputs, topology=few_of_each_kind(inputs.topology, inputs.applied[0], request.release))
 
     def _around(self, request: Request) -> Inputs:
         """All objects as they are written, on nodes that also suffice for the size of a group."""

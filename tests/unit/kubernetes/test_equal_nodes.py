@@ -2,12 +2,14 @@
 
 from __future__ import annotations
 
+import re
 from functools import wraps
 from itertools import permutations, product
-from typing import Any
+from typing import Any, get_args, get_type_hints
 
 import attrs
 import pytest
+from support.kubernetes import builder
 from support.kubernetes.clusters import daemon_set, manifests, pod
 
 from clusterproof import Claims, Component, System, always, claim, eventually_always, require, step
@@ -18,6 +20,7 @@ from clusterproof.checker.search.symmetry import exchanged
 from clusterproof.checker.testing import replay
 from clusterproof.equal_names import is_all_built_in, is_declared_to_ignore_names
 from clusterproof.models.kubernetes.api import NodeSpec, PortMapping, Topology
+from clusterproof.models.kubernetes.api.topology import HOSTNAME
 from clusterproof.models.kubernetes.check_scope import Scope
 from clusterproof.models.kubernetes.cluster import cluster_system
 from clusterproof.models.kubernetes.components import scheduler
@@ -27,11 +30,13 @@ from clusterproof.models.kubernetes.setup.initial import equal_nodes as equal_no
 from clusterproof.models.kubernetes.setup.initial.equal_nodes import equal_nodes, is_named
 from clusterproof.models.kubernetes.state import Cluster
 from clusterproof.models.kubernetes.state.names import NodeId, PodId
-from clusterproof.models.kubernetes.state.scope import SchedulerChoice
+from clusterproof.models.kubernetes.state.scope import ClusterScope, SchedulerChoice
 from clusterproof.models.kubernetes.state.user_actions import UserActions
 from clusterproof.properties.catalogue import CATALOGUE
 from clusterproof.properties.nodes import no_double_binding
 
+PREFERENCE = {"weight": 1, "preference": {"matchExpressions": [{"key": HOSTNAME, "operator": "In", "values": ["w2"]}]}}
+PREFERS = {"affinity": {"nodeAffinity": {"preferredDuringSchedulingIgnoredDuringExecution": [PREFERENCE]}}}
 SELECTS = "nodeSelector: {kubernetes.io/hostname: w2}"
 MOUNTS = "volumes: [{name: data, persistentVolumeClaim: {claimName: data}}]"
 CLAIM = """
@@ -70,10 +75,12 @@ def hosts(*hostnames: str) -> Topology:
     return workers(len(hostnames), labels=labels)
 
 
-def alike(topology: Topology, *documents: str, whole_names: bool = True, **actions: Any) -> list[tuple[NodeId, ...]]:
+def alike(
+    topology: Topology, *documents: str, whole_names: bool = True, namesakes: bool = False, **actions: Any
+) -> list[tuple[NodeId, ...]]:
     """Return the classes of equal workers in a cluster with these manifests."""
     scope = build_scope([manifests(*documents)], topology, UserActions(**actions))
-    return equal_nodes(attrs.evolve(scope, compares_whole_names=whole_names))
+    return equal_nodes(attrs.evolve(scope, compares_whole_names=whole_names, ignores_namesakes=namesakes))
 
 
 def placements(
@@ -128,6 +135,44 @@ def test_who_is_alike(
 ) -> None:
     """Workers are equal if they differ only by name, and no manifest mentions their names."""
     assert alike(topology, *documents, **actions) == names
+    assert alike(topology, *documents, namesakes=True, **actions) == names
+
+
+@pytest.mark.parametrize("kind", ["Deployment", "StatefulSet", "ReplicaSet", "Job", "CronJob", "Pod"])
+@pytest.mark.parametrize("rules", [{}, {"nodeName": "w2"}, builder.on_nodes({HOSTNAME: ["w2"]}, "NotIn"), PREFERS])
+def test_only_a_rule_names_a_worker(kind: str, rules: dict[str, Any]) -> None:
+    """In every kind of workload, a rule about a worker sets it apart, and the workload's own name does not."""
+    job = builder.job("w1", pod=rules)
+    others = {"Job": job, "CronJob": builder.cron_job(job, "0 3 * * *"), "Pod": builder.bare_pod("w1", **rules)}
+    own = others.get(kind) or builder.workload("w1", kind=kind, pod=rules)
+    text = builder.as_text(own, builder.service("w1"), builder.budget("w1"))
+
+    assert alike(workers(3), text, namesakes=True) == [("w1", "w3") if rules else ("w1", "w2", "w3")]
+
+
+def test_every_reference_to_a_node_is_known() -> None:
+    """A new field about nodes in an object of the scope fails here, until `_references` has considered it."""
+    hints, seen, found = get_type_hints(ClusterScope), set(), set()
+    todo = [hints[name] for name in equal_nodes_module._OF_OTHER_OBJECTS]
+    assert not re.search("NodeId|ZoneId", repr(todo))
+    while todo:
+        todo += get_args(hint := todo.pop())
+        if isinstance(hint, type) and hint not in seen:
+            seen.add(hint)
+            for name, own in get_type_hints(hint).items():
+                todo.append(own)
+                if re.search(r"node|zone|NodeId|ZoneId|NodeSelector", f"{name} {own}".replace("yaml_nodes", "")):
+                    found.add(f"{hint.__name__}.{name}")
+
+    assert found == {
+        *("PodSpec.node_name", "PodSpec.node_selector", "PodSpec.required_node_affinity", "Stated.node_selector"),
+        *("PodSpec.preferred_node_affinity", "PreferredSchedulingTerm.preference"),
+        *("DaemonSetScope.pods", "UserActions.drains", "UserActions.only_if_down", "VolumeScope.nodes"),
+        # These name no node.
+        *("ClaimScope.one_node", "ClaimScope.same_node", "VolumeScope.reach", "CronJob.time_zone"),
+        *("TopologySpreadConstraint.node_affinity_policy", "TopologySpreadConstraint.node_taints_policy"),
+        *("Sender.targets", "ServicePort.node_port"),
+    }
 
 
 def test_a_name_inside_another_names_no_worker() -> None:

@@ -12,6 +12,7 @@ from functools import partial
 from heapq import heappop, heappush
 from typing import Any
 
+import attrs
 from attrs import field
 
 from clusterproof import System
@@ -75,7 +76,7 @@ def deployed_states(
     compiled, scope = Compiled(fault_free), fault_free.initial_states[0].scope
     remember(compiled)
     races, empty = Races(compiled), EmptyNodes(compiled, reducible_node_classes(scope))
-    symmetry, also_small = PodSymmetry(compiled, equal_pods(scope)), False
+    symmetry, also_small = PodSymmetry(compiled, equal_pods(scope), scope.ignores_namesakes), False
     search = _Search(compiled, keep_going, MAX_STATES if scope.reductions else MAX_UNREDUCED_STATES)
 
     def reduced(symmetry: PodSymmetry, row: str) -> Sequence[Step]:
@@ -88,7 +89,7 @@ def deployed_states(
         search.run(lambda row: compiled.steps(row).steps, symmetry.key)
     while scope.reductions and search.complete and not search.endless and races.widen(search.ends):
         if not races.only_grows:  # all orders are tried, which is too many unless equal pods count once
-            symmetry, also_small = PodSymmetry(compiled, equal_pods(scope, also_small=True)), True
+            symmetry, also_small = attrs.evolve(symmetry, classes=equal_pods(scope, also_small=True)), True
         search.run(partial(reduced, symmetry), symmetry.key)
     states = list(map(compiled.schema.state, search.ends))
     return StableStates(states, search.visited, search.complete, search.endless, also_small)
