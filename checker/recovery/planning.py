@@ -67,11 +67,12 @@ from clusterproof.checker.recovery.spared_nodes import input_limits
 from clusterproof.checker.results.stop_reason import INTERRUPTED, StopReason, seconds_bound
 from clusterproof.deadlines import Overdue, stop_if_overdue
 from clusterproof.groups import grouped
-from clusterproof.limits import LimitKind
+from clusterproof.limits import Effect, LimitKind
 from clusterproof.models.kubernetes.api import Topology
 from clusterproof.models.kubernetes.api.manifests import is_workload
 from clusterproof.models.kubernetes.api.refs import Ref
 from clusterproof.models.kubernetes.check_scope import Scope
+from clusterproof.models.kubernetes.explain.limits import ObjectLimit
 from clusterproof.models.kubernetes.manifests import ManifestError
 from clusterproof.models.kubernetes.manifests.limits import MAX_NODES
 from clusterproof.models.kubernetes.model import constants_of
@@ -80,6 +81,7 @@ from clusterproof.models.kubernetes.one_way_needs import OneWayNeed, Wait
 from clusterproof.models.kubernetes.setup.initial.groups import Group
 from clusterproof.models.kubernetes.state.scope import ClusterScope
 from clusterproof.properties.excuses import needed_workloads
+from clusterproof.properties.nodes import drain_is_not_blocked
 from clusterproof.suggested_changes import SuggestedChange
 from clusterproof.system import Bounds
 from clusterproof.wording import dashed, listed
@@ -412,7 +414,13 @@ def _has_only_harmless_jobs(group: WorkloadGroup, whole: WholeCluster) -> bool:
     if model.budgets or model.quotas or model.webhooks or model.has_needs:
         return False
     limits = whole.facts.limits(group.scope, group.workloads)
-    return not any(each.is_own for each in limits)
+    return not any(each.is_own and _needs_a_search(each) for each in limits)
+
+
+def _needs_a_search(of_job: ObjectLimit) -> bool:
+    """Without a budget, no drain waits for the start of a pod. But only a search reports a limit that voids a proof."""
+    may_block = of_job.concerns(drain_is_not_blocked) and not of_job.is_about_starts
+    return may_block or of_job.limit.kind.effect is Effect.VOIDS
 
 
 def _changed_subject(

@@ -31,6 +31,8 @@ class SharedDrains:
         needs = (*group.constants.webhooks, *(each.need for each in group.guards))
         if group.constants.budgets or group.constants.user.missing_flags or any(map(guards_deletions, needs)):
             return True
+        if group.is_idle:  # the plan has judged the limits of its Jobs
+            return False
         limits = self.plan.whole.facts.limits(group.scope, group.workloads)
         return any(each.is_own and each.concerns(drain_is_not_blocked) for each in limits)
 

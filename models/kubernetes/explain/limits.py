@@ -72,6 +72,8 @@ class ObjectLimit(NamedTuple):
     """Whether all pods depend on the object, which may then be of any kind."""
     is_from_outside: bool = False
     """Whether the object only depends on something that the model lacks."""
+    is_about_starts: bool = False
+    """Whether it can only keep the pods of the object from running, and never from leaving their node."""
 
     @property
     def is_own(self) -> bool:

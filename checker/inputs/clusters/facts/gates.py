@@ -44,7 +44,8 @@ def gates_in(applied: Sequence[api.Manifests]) -> Iterator[Fact]:
 
 
 def _fact(kind: FactKind, origin: PodOrigin, gate: Unjudged) -> Fact:
-    return Fact(kind, origin.owner, str(gate), origin.source, is_minor=gate.gate is Gate.MOUNT)
+    is_minor, keeps_old_pods = gate.gate is Gate.MOUNT, gate.gate is Gate.FINALIZER
+    return Fact(kind, origin.owner, str(gate), origin.source, is_minor=is_minor, keeps_old_pods=keeps_old_pods)
 
 
 def _pods(manifests: api.Manifests, around: Surroundings) -> Iterator[tuple[PodOrigin, list[NewPod]]]:

@@ -74,3 +74,11 @@ class Fact:
     """Whether it limits the answers about all objects. Otherwise it is about a workload or a Service."""
     is_minor: bool = False
     """As in `Limit`."""
+    keeps_old_pods: bool = False
+    """Whether a gate is about the deletion of pods, as a finalizer is."""
+
+    @property
+    def is_about_starts(self) -> bool:
+        """Whether it can only keep pods from running. That blocks a drain only if a budget or a webhook needs them."""
+        kinds = FactKind.GATE, FactKind.MISSING_OBJECT, FactKind.NEED_OF_PODS, FactKind.REGISTRY
+        return self.kind in kinds and not self.keeps_old_pods
