@@ -18,6 +18,7 @@ from clusterproof.checker.interrupts import dropped_when, was_interrupted
 from clusterproof.checker.recovery.alone import moves_on_each_worker
 from clusterproof.checker.recovery.plan import EventPlan, WorkloadGroup
 from clusterproof.checker.recovery.questions import Question
+from clusterproof.checker.recovery.room.counting import load_of
 from clusterproof.checker.recovery.scenarios.written import WrittenCluster, WrittenGroup
 from clusterproof.checker.recovery.variants import MAX_STEPS, Failure, deployed, played, within_the_allowance
 from clusterproof.checker.results.cell import CellKey
@@ -30,6 +31,9 @@ from clusterproof.checker.search.shared.time_left import TimeLeft
 from clusterproof.data_classes import define
 from clusterproof.deadlines import Overdue
 from clusterproof.models.kubernetes.components.effects import Reach
+from clusterproof.models.kubernetes.decisions.scheduling.inter_pod_affinity import term_matches
+from clusterproof.models.kubernetes.decisions.scheduling.snapshot import PlacedPod
+from clusterproof.models.kubernetes.explain.other_programs import other_programs
 from clusterproof.models.kubernetes.setup.initial.pod_pools import PodPool, pod_pools
 
 
@@ -96,7 +100,7 @@ class _Comparison:
         written = max(groups, key=lambda each: len(each.group.workloads), default=None)
         if written is None or written.group.exceeds_the_model or not written.plan.has_usual_placement(written.group):
             return None
-        return written
+        return written if _has_all_that_scores_read(EventPlan.of(self.cluster.subject), written.group) else None
 
     def _recovers(self, written: WrittenGroup, cell: CellKey, placement: str) -> bool | None:
         if (cell, placement) not in self._known:
@@ -104,6 +108,25 @@ class _Comparison:
             plan = written.plan.altered({PLACEMENT: placement, OWN_NODES: "off"})
             self._known[cell, placement] = _recovers_everywhere(plan, attrs.evolve(written.group, questions=questions))
         return self._known[cell, placement]
+
+
+def _has_all_that_scores_read(plan: EventPlan, group: WorkloadGroup) -> bool:
+    """Whether neither another scheduler nor the pods outside a group may lead to another placement."""
+    load = plan.room.load if plan.room else load_of(plan.whole, plan.request)
+    names = {each.name for each in pod_pools(group.constants)}
+    own = [each for each in load.pods.values() if each.name in names]
+    others = [each for each in load.pods.values() if each.name not in names]
+    if any(one.role == "scheduler" for each in own for one in other_programs(each.pod.spec)):
+        return False
+    if any(_has_preference(a.pod, b.pod) or _has_preference(b.pod, a.pod) for a in own for b in others):
+        return False
+    # A dump of the group's pods shows what the load of the nodes has led to.
+    return load.is_ample or all(each.ends for each in others) or all(each.placed for each in own)
+
+
+def _has_preference(pod: PlacedPod, other: PlacedPod) -> bool:
+    terms = *pod.spec.preferred_pod_affinity, *pod.spec.preferred_pod_anti_affinity
+    return any(term_matches(pod, each.pod_affinity_term, other) for each in terms)
 
 
 def _first_nodes(trace: Trace, pool: PodPool) -> list[str]:

@@ -7,7 +7,17 @@ from pathlib import Path
 import pytest
 from support.harness.commands import run_command, run_on
 from support.kubernetes import dumps
-from support.kubernetes.builder import apart, budget, disk, prefers, workload
+from support.kubernetes.builder import (
+    HOSTNAME,
+    apart,
+    autoscaler,
+    budget,
+    default_class,
+    disk,
+    prefers,
+    thing,
+    workload,
+)
 
 from clusterproof.checker.recovery.plan import EventPlan
 from clusterproof.checker.render.itf import read_trace
@@ -69,6 +79,55 @@ def test_a_preference_makes_the_placement_usual():
     ran = run_on(CHECK, *database(3, **prefers("db")), nodes=workers("abc"))
 
     assert (ran.code, ran.details("placement")) == (1, [])
+
+
+@pytest.mark.parametrize(
+    ("pod", "neighbour", "is_unusual"),
+    [
+        ({}, workload("cache"), True),
+        (prefers("cache"), workload("cache"), False),
+        ({}, workload("cache", pod=prefers("db", "podAntiAffinity")), False),
+        ({}, dumps.pod("cache-1", "n1", cpu="3900m", memory="7Gi"), False),
+        ({"schedulerName": "packer"}, workload("cache"), False),
+    ],
+)
+def test_what_the_simulations_lack_may_change_the_scores(pod, neighbour, is_unusual):
+    """The remark is left out if a neighbour or another scheduler may put the pods together."""
+    ran = run_on(CHECK, *database(3, **pod), neighbour, *workers("abc"))
+
+    assert (ran.code, bool(ran.details("placement"))) == (1, is_unusual)
+
+
+def local_volumes(*nodes):
+    """Return a class without a provisioner, and a volume on each of some nodes."""
+    found = [default_class("kubernetes.io/no-provisioner")]
+    for number, node in enumerate(nodes):
+        terms = [{"matchExpressions": [{"key": HOSTNAME, "operator": "In", "values": [node]}]}]
+        spec = {"capacity": {"storage": "1Gi"}, "accessModes": ["ReadWriteOnce"], "storageClassName": "main"}
+        spec |= {"local": {"path": f"/{number}"}, "nodeAffinity": {"required": {"nodeSelectorTerms": terms}}}
+        found.append(thing("PersistentVolume", f"disk-{number}", spec=spec))
+    return found
+
+
+@pytest.mark.parametrize(
+    ("others", "keeps_apart", "adds_a_node"),
+    [
+        ([default_class()], True, True),
+        ([default_class() | {"volumeBindingMode": "Immediate"}], False, True),
+        (
+            [autoscaler(3, 5, scaleTargetRef={"apiVersion": "apps/v1", "kind": "StatefulSet", "name": "db"})],
+            False,
+            True,
+        ),
+        (local_volumes("n1", "n1", "n2"), False, False),
+        (local_volumes("n1", "n1", "n2", "n3"), True, False),
+    ],
+)
+def test_no_advice_leaves_a_pod_without_a_node(others, keeps_apart, adds_a_node):
+    """Pods are kept apart only if their volumes can follow, and a new node cannot mount a local volume."""
+    screen = run_on(CHECK, *database(3), *others, nodes=workers("abc")).screen
+
+    assert ("podAntiAffinity" in screen, "each zone" in screen) == (keeps_apart, adds_a_node)
 
 
 @pytest.mark.parametrize(("nodes", "is_unusual"), [(("n1", "n1", "n2"), False), (("n1", "n2", "n3"), True)])
