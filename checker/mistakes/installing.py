@@ -9,7 +9,7 @@ from attrs import evolve
 from clusterproof.checker.inputs.clusters.facts.dependencies.configuration import Configurations
 from clusterproof.checker.inputs.clusters.facts.dependencies.containers import command_dependencies
 from clusterproof.checker.inputs.clusters.facts.dependencies.dependency import Origin, Purpose
-from clusterproof.checker.inputs.clusters.facts.dependencies.hosts import Hosts
+from clusterproof.checker.inputs.clusters.facts.dependencies.hosts import Hosts, waits
 from clusterproof.checker.inputs.clusters.facts.named_objects import named_by, needed_by, pods_in
 from clusterproof.checker.inputs.clusters.facts.permissions import pods_may_create
 from clusterproof.checker.mistakes.changes.appliers import Delivery
@@ -17,12 +17,16 @@ from clusterproof.data_classes import frozen
 from clusterproof.groups import grouped
 from clusterproof.models.kubernetes.api import Manifests, PodSpec
 from clusterproof.models.kubernetes.api.refs import Ref
+from clusterproof.models.kubernetes.api.selectors import matches_labels
 from clusterproof.models.kubernetes.api.written import WrittenObject
 from clusterproof.models.kubernetes.manifests.filled_keys import targets_of
 from clusterproof.models.kubernetes.manifests.hooks import Operation
+from clusterproof.models.kubernetes.setup.workloads import template_of, workloads_of
 
 _JOB = re.compile(r"""\bjob(?:s|-wr)?(?:\.batch)?[ /]["']?([a-z0-9][-a-z0-9.]*)""")
 """Matches the name of a Job, as kubectl and k8s-wait-for take it."""
+_BRANCH = re.compile(r"\b(?:if|case)\s")
+"""A script may skip a loop that follows one of these words, as in a first installation."""
 
 
 @frozen(slots=False, eq=False)
@@ -44,14 +48,21 @@ class Installation:
         for container in self._configurations.of(owner):
             # The containers of a Job have to finish like init containers, but their scripts have more branches.
             finishing = evolve(container, runs_to_completion=True, probes=()) if is_job else container
+            always_waits = container.runs_to_completion and waits(_BRANCH.split(container.command.text)[0])
             for call in command_dependencies("", finishing, self._hosts, namespace):
                 if not call.is_certain or call.purpose is Purpose.LIVENESS:
                     continue  # a command may only name a host, as for a certificate
-                waits = call.origin is Origin.WAITING_INIT_CONTAINER and container.runs_to_completion
-                (certain if waits or call.origin is Origin.PROBE else guessed).append(Ref.named(call.service))
+                (certain if always_waits or call.origin is Origin.PROBE else guessed).append(Ref.named(call.service))
             if container.runs_to_completion:
                 guessed += (Ref("Job", name, namespace) for name in _JOB.findall(container.command.text))
         return dict.fromkeys(guessed, False) | dict.fromkeys(certain, True)
+
+    def only_server_of(self, needed: Ref) -> Ref | None:
+        """The workload behind a Service, if there is exactly one."""
+        selector = next((each.selector for each in self.manifests.services if Ref.to(each) == needed), None)
+        near = (each for each in workloads_of(self.manifests) if each.metadata.namespace == needed.namespace)
+        servers = [each for each in near if matches_labels(selector, template_of(each).labels)] if selector else []
+        return Ref.to(servers[0]) if len(servers) == 1 else None
 
     def comes_after(self, needed: Ref, user: Delivery, operation: Operation) -> bool:
         """Whether an operation creates an object, but only in a later step than its user."""

@@ -26,6 +26,7 @@ from clusterproof.models.kubernetes.manifests.hooks import (
     step_of,
     words_of,
 )
+from clusterproof.models.kubernetes.manifests.metadata import name_from
 from clusterproof.models.kubernetes.manifests.resources import Resource
 
 ARGO, FLUX = "argocd.argoproj.io/", "kustomize.toolkit.fluxcd.io/"
@@ -154,7 +155,8 @@ class Delivery:
 
 def deliveries(written: Iterable[WrittenObject], folders: Iterable[Deployed]) -> list[Delivery]:
     """The delivery of each object. folders: the rendered folders that the objects come from."""
-    units = {(r.kind, r.namespace, r.name): u for each in folders for u in each.units for r in u.resources}
+    resources = ((r, unit) for each in folders for unit in each.units for r in unit.resources)
+    units = {(r.kind, r.namespace, r.name or name_from(r.text("metadata", "generateName"))): u for r, u in resources}
     found: list[Delivery] = []
     for each in written:
         if own := units.get(each.key[1:]) or units.get((each.kind, "", each.metadata.name)):

@@ -108,6 +108,8 @@ def _waits(whole: Installation, unit: Sequence[Delivery], operation: Operation) 
         for needed, is_certain in whole.needs(user.written).items():
             if whole.comes_after(needed, user, operation):
                 yield _note(user, needed, operation, _doubt(user, operation) if is_certain else "guess")
+            elif (server := whole.only_server_of(needed)) and whole.comes_after(server, user, operation):
+                yield _note(user, server, operation, "guess")  # the pods of an earlier release may answer
 
 
 def _note(user: Delivery, needed: Ref, operation: Operation, case: str) -> Note:

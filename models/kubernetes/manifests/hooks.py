@@ -11,6 +11,7 @@ from enum import Enum, IntEnum
 from typing import NamedTuple
 
 from clusterproof.models.kubernetes.api.selectors import parse_int64
+from clusterproof.models.kubernetes.api.written import WrittenObject
 
 Annotations = Mapping[str, str]
 HELM_HOOK, ARGO_HOOK = "helm.sh/hook", "argocd.argoproj.io/hook"
@@ -72,6 +73,13 @@ def is_created(annotations: Annotations, *operations: Operation) -> bool:
 def is_hook(annotations: Annotations) -> bool:
     """Whether an object is a hook of either tool."""
     return HELM_HOOK in annotations or ARGO_HOOK in annotations
+
+
+def is_copy_for_hooks(one: WrittenObject, other: WrittenObject) -> bool:
+    """Whether two ConfigMaps or Secrets of one name have the same content, and only one of them is a hook."""
+    has_one_hook = is_hook(one.metadata.annotations) != is_hook(other.metadata.annotations)
+    is_same = all(one.value(each) == other.value(each) for each in ("data", "binaryData", "stringData"))
+    return one.kind in ("ConfigMap", "Secret") and has_one_hook and is_same
 
 
 def recreating_annotation(annotations: Annotations) -> str:

@@ -60,9 +60,14 @@ def _generated_name(top: Fields, metadata: Fields) -> str:
     prefix = metadata.text("generateName", "")
     if not prefix:
         metadata.fail("name", "is missing; write the object's name")
-    name = prefix[: DNS_LABEL.max_length - len(GENERATED)] + GENERATED
+    name = name_from(prefix)
     top.document.title = f"{top.text('kind', '')}/{name}"
     return name
+
+
+def name_from(prefix: str) -> str:
+    """The name that stands for those with a generateName."""
+    return prefix[: DNS_LABEL.max_length - len(GENERATED)] + GENERATED
 
 
 def read_template_metadata(template: Fields) -> tuple[dict[str, str], dict[str, str]]:

@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 import pytest
-from support.kubernetes.builder import Object, job, read, scaled_object, service, thing, with_metadata, workload
+from support.kubernetes.builder import Object, init, job, read, scaled_object, service, thing, with_metadata, workload
 
 from clusterproof.checker.inputs.clusters.inputs import Inputs
 from clusterproof.checker.inputs.repository.deployed import Deployed
@@ -24,6 +24,9 @@ ACCOUNT, JOB, WEB, CART = thing("ServiceAccount", "shop"), job(pod=AS_SHOP), wor
 WAIT = {"name": "wait", "image": "tools:1", "command": ["sh", "-c", "until nc -z cart 80; do sleep 1; done"]}
 FOR_JOB = WAIT | {"command": ["kubectl", "wait", "--for=condition=complete", "job/migrate"]}
 READER = job(container={"envFrom": [{"secretRef": {"name": "keys"}}]})
+KEYS = thing("Secret", "keys", stringData={"key": "text"})
+UNNAMED = JOB | {"metadata": {"generateName": "migrate-"}}
+SOMETIMES = init('if [ "$UPGRADE" ]; then until nc -z cart 80; do sleep 1; done; fi')
 SERVED = [CART, service("cart", {"app": "cart"})]
 
 
@@ -62,6 +65,11 @@ def effect(new: Version, old: Version | None = None, code: str = "created-too-la
 
 OF_A_CHART: dict[str, tuple[list[Object], str]] = {
     "a hook before its account": ([hook(JOB), ACCOUNT], "fails"),
+    "a hook with a generated name": ([hook(UNNAMED), ACCOUNT], "fails"),
+    "the former field for the account": ([hook(job(pod={"serviceAccount": "shop"})), ACCOUNT], "fails"),
+    "both fields": ([hook(job(pod={"serviceAccount": "shop", "serviceAccountName": "own"})), ACCOUNT], ""),
+    "an early copy of a Secret": ([hook(READER), hook(KEYS, weight=-1), KEYS], ""),
+    "a late copy of a Secret": ([hook(READER), KEYS, hook(KEYS, weight=1)], "fails"),
     "a hook after it": ([hook(JOB, "post-install"), ACCOUNT], ""),
     "a hook of upgrades": ([hook(JOB, "pre-upgrade"), ACCOUNT], ""),
     "an account of the user": ([hook(JOB), CART], ""),
@@ -75,6 +83,9 @@ OF_A_CHART: dict[str, tuple[list[Object], str]] = {
     "a Secret of a controller": ([hook(READER), external()], "fails"),
     "a Secret that it only fills": ([hook(READER), external(creationPolicy="Merge")], ""),
     "an init container that waits": ([hook(job(pod={"initContainers": [WAIT]})), *SERVED], "fails"),
+    "a wait in a branch": ([hook(job(pod=SOMETIMES)), *SERVED], "warns"),
+    "an early Service with late pods": ([hook(job(pod={"initContainers": [WAIT]})), CART, hook(SERVED[1])], "warns"),
+    "an early Service with early pods": ([hook(job(pod={"initContainers": [WAIT]})), *map(hook, SERVED), ACCOUNT], ""),
     "a command that may wait": ([hook(job(container=WAIT)), *SERVED], "warns"),
     "a command that only names a host": ([hook(job(container={"args": ["--host=cart.default.svc"]})), *SERVED], ""),
     "a wait for a later Job": ([workload(pod={"initContainers": [FOR_JOB]}), hook(job(), "post-install")], "warns"),
