@@ -166,9 +166,8 @@ class Removal:
     def _bind(self, packing: Packing, pod: MovingPod, prefer: Preference) -> list[MovingPod] | None:
         """Return the new pods for its victims, or None if it gets no node."""
         pods = pod.pods
-        roomy = sorted(
-            (n for n in pod.nodes if fits(pods.requests, packing.free[n])), key=partial(prefer, packing, pods)
-        )
+        preferred = sorted(pod.nodes, key=partial(prefer, packing, pods))
+        roomy = (n for n in preferred if fits(pods.requests, packing.free[n]))  # usually the first is enough
         for n in packing.allowed(pods, roomy):
             packing.put(pods, n)
             return []

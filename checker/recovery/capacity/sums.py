@@ -17,7 +17,7 @@ def room_left(removal: Removal) -> dict[str, int]:
     """The CPU and the memory that remain on the tightest set of nodes to which some of these pods are confined."""
     load, free = removal.start.load, removal.start.free
     needing = [each for each in removal.moving if each.nodes and not each.is_excused]
-    others = frozenset(n for each in load.movable for n in each.allowed).difference(removal.lost)
+    others = load.allowed.difference(removal.lost)
     spares = [_spare(nodes, needing, free) for nodes in _sets_of_nodes(needing) or [others]]
     known = {name: [each[name] for each in spares if name in each] for name in SCORED_RESOURCES}
     return {name: min(amounts) for name, amounts in known.items() if amounts}

@@ -18,6 +18,7 @@ from clusterproof.models.kubernetes.decisions.preemption import NEVER
 from clusterproof.models.kubernetes.decisions.scheduling.filling import Amounts
 from clusterproof.models.kubernetes.decisions.scheduling.node_resources_fit import capacity_of
 from clusterproof.models.kubernetes.decisions.scheduling.requests import sum_requests
+from clusterproof.models.kubernetes.decisions.scheduling.snapshot import NodeInfo
 from clusterproof.models.kubernetes.state.scope import ClusterScope
 
 Free = dict[str, Counter[str]]
@@ -32,6 +33,7 @@ class Load:
     pods: Mapping[str, Pods]
     """By workload."""
     _sizes: dict[tuple[str, ...], Counter[Size]] = attrs.field(init=False, factory=dict)
+    _smallest: dict[frozenset[str], Amounts] = attrs.field(init=False, factory=dict)
 
     @cached_property
     def daemon_sets(self) -> list[Pods]:
@@ -42,6 +44,16 @@ class Load:
     def movable(self) -> list[Pods]:
         """The other workloads that may take any room."""
         return [each for each in self.pods.values() if not each.is_daemon_set and (each.nodes or each.placed)]
+
+    @cached_property
+    def allowed(self) -> frozenset[str]:
+        """The nodes that the rules of any of these allow."""
+        return frozenset[str]().union(*(each.allowed for each in self.movable))
+
+    @cached_property
+    def bare_nodes(self) -> Mapping[str, NodeInfo]:
+        """Each node as the scheduler sees it without any pod."""
+        return {n: NodeInfo(spec=node) for n, node in self.scope.nodes.items()}
 
     @cached_property
     def at_rest(self) -> Counter[Pods]:
@@ -81,6 +93,13 @@ class Load:
             for n in each.nodes | each.homes:
                 take(free[n], each.requests)
         return free
+
+    def smallest(self, nodes: frozenset[str]) -> Amounts:
+        """For each resource, the least such room among those of some nodes that have any."""
+        if nodes not in self._smallest:
+            amounts = grouped(each for n in nodes for each in (+self.empty[n]).items())
+            self._smallest[nodes] = {name: min(own) for name, own in amounts.items()}
+        return self._smallest[nodes]
 
     def struck_by(self, event: Effects) -> frozenset[str]:
         """The nodes that an event may take away. A drain leaves the control plane running, so it needs no quorum."""

@@ -20,12 +20,12 @@ from clusterproof.models.kubernetes.decisions.scheduling.filling import Amounts,
 from clusterproof.models.kubernetes.decisions.scheduling.inter_pod_affinity import inter_pod_affinity
 from clusterproof.models.kubernetes.decisions.scheduling.node_ports import node_ports
 from clusterproof.models.kubernetes.decisions.scheduling.node_resources_fit import SCORED_RESOURCES
-from clusterproof.models.kubernetes.decisions.scheduling.pod_topology_spread import pod_topology_spread
+from clusterproof.models.kubernetes.decisions.scheduling.pod_topology_spread import spread_filter
 from clusterproof.models.kubernetes.decisions.scheduling.snapshot import NodeInfo
 from clusterproof.models.kubernetes.state.names import NodeId
 
-_POD_FILTERS = (node_ports, pod_topology_spread, inter_pod_affinity)
-"""The scheduler's filters that read other pods, apart from their resources."""
+_POD_FILTERS = (node_ports, inter_pod_affinity)
+"""The scheduler's filters that read other pods, except for resources and spread. Other empty nodes do not matter."""
 
 Preference = Callable[["Packing", Pods, str], Any]
 """A sort key for a pod on a node. The pod takes the node with the smallest."""
@@ -46,6 +46,20 @@ class Packing:
     """The evicted pods of each node that is away. No kubelet confirms their end, so anti-affinity still sees them."""
     lists_daemons: bool = False
     """Whether `on_node` also has the pods of DaemonSets, so that these can be preempted."""
+    shares: dict[str, float] = attrs.Factory(dict)
+    """The free share of the CPU plus that of the memory, for each node. Only `_take` may change it, or `free`."""
+
+    def __attrs_post_init__(self) -> None:
+        self.shares = self.shares or {n: self._share_of(n) for n in self.free}
+
+    def _share_of(self, n: str) -> float:
+        empty, free = self.load.empty[n], self.free[n]
+        return sum(free[name] / empty[name] for name in SCORED_RESOURCES if empty[name] > 0)
+
+    def _take(self, n: str, requests: Amounts, times: int) -> None:
+        self.free[n] = Counter(self.free[n])  # copies of the packing share the old one
+        take(self.free[n], requests, times)
+        self.shares[n] = self._share_of(n)
 
     @classmethod
     def of_dump(cls, load: Load) -> Packing:
@@ -57,9 +71,9 @@ class Packing:
 
     def copy(self) -> Packing:
         """The same, for further changes."""
-        free = {n: Counter(each) for n, each in self.free.items()}
         assert not self.terminating
-        return Packing(self.load, free, {n: [*each] for n, each in self.on_node.items()}, [*self.added], [*self.left])
+        on_node = {n: [*each] for n, each in self.on_node.items()}
+        return Packing(self.load, {**self.free}, on_node, [*self.added], [*self.left], shares={**self.shares})
 
     def place(self, order: Sequence[Pods], prefer: Preference, away: str = "") -> None:
         """Bind some pods that are left, in order. One that waits for a neighbour is tried again."""
@@ -81,13 +95,13 @@ class Packing:
     def put(self, pods: Pods, node: str) -> None:
         """Let a new pod take room on a node."""
         self.on_node[node].append((pods, pods.requests))
-        take(self.free[node], pods.requests)
+        self._take(node, pods.requests, times=1)
 
     def remove(self, pods: Pods, node: str) -> None:
         """Stop a pod. Its successor is left."""
         found = next(each for each in self.on_node[node] if each[0] is pods)
         self.on_node[node].remove(found)
-        take(self.free[node], found[1], times=-1)
+        self._take(node, found[1], times=-1)
         self.left.append(pods)
 
     def with_room_for(self, pods: Pods, away: str = "") -> list[str]:
@@ -102,9 +116,17 @@ class Packing:
         """Those of some nodes on which the rules about other pods allow one more pod."""
         if not pods.related and not pods.pod.spec.required_pod_affinity:
             return iter(nodes)
-        infos = {n: self.info(n, pods.related) for n in self.on_node}
-        everywhere = [*infos.values()]
-        return (n for n in nodes if not any(each(pods.pod, infos[n], everywhere) for each in _POD_FILTERS))
+        used = {n: self.info(n, pods.related) for n in self._nodes_with(pods.related)}
+        infos, with_pods = {**self.load.bare_nodes, **used}, [*used.values()]
+        is_skewed = spread_filter(pods.pod, [*infos.values()])
+        even = (n for n in nodes if not is_skewed(infos[n]))
+        return (n for n in even if not any(each(pods.pod, infos[n], with_pods) for each in _POD_FILTERS))
+
+    def _nodes_with(self, workloads: Collection[str]) -> set[str]:
+        """The nodes whose `info` may differ from that of a bare node."""
+        names = set(workloads)
+        homes = {n for n, there in self.on_node.items() for each, _ in there if each.name in names}
+        return homes.union(self.terminating, *(each.nodes for each in self.load.daemon_sets if each.name in names))
 
     def info(self, n: str, workloads: Collection[str]) -> NodeInfo:
         """A node as the scheduler sees it, with only the pods of some workloads."""
@@ -136,8 +158,7 @@ def by_scores(packing: Packing, pods: Pods, n: str) -> tuple[int, float]:
 
 def emptiest(packing: Packing, _pods: Pods, n: str) -> float:
     """The node with the largest share of free CPU and memory."""
-    empty, free = packing.load.empty[n], packing.free[n]
-    return -sum(free[name] / empty[name] for name in SCORED_RESOURCES if empty[name] > 0)
+    return -packing.shares[n]
 
 
 def closing(victim: Pods, spared: str, packing: Packing, _pods: Pods, n: str) -> tuple[bool, float]:
@@ -149,8 +170,8 @@ def closing(victim: Pods, spared: str, packing: Packing, _pods: Pods, n: str) ->
 
 def size_of(load: Load, pods: Pods) -> float:
     """The largest share of any node that one pod takes."""
-    nodes = (load.empty[n] for n in pods.nodes)
-    return max((amount / e[name] for e in nodes for name, amount in pods.requests.items() if e[name] > 0), default=0.0)
+    smallest = load.smallest(pods.nodes)
+    return max((amount / smallest[name] for name, amount in pods.requests.items() if name in smallest), default=0.0)
 
 
 def as_written(load: Load) -> Packing:

@@ -167,6 +167,7 @@ class PodsReader:
     dumped: DumpedPods
     sizes: Mapping[str, Sizes]
     unhealthy: Collection[str]
+    _large_enough: dict[Size, frozenset[str]] = attrs.field(init=False, factory=dict)
 
     def all_pods(self) -> Iterator[Pods]:
         """The pods of each workload that has any."""
@@ -212,7 +213,7 @@ class PodsReader:
             pool=pool,
             requests=requests,
             count=1 if is_daemon_set else max(_count(owner), len(dumped)),
-            nodes=frozenset(n for n in nodes if may_shrink or self._is_large_enough(n, pod)),
+            nodes=frozenset(nodes) if may_shrink else self._large_enough_for(pod).intersection(nodes),
             parts=tuple((n,) for n in nodes) if is_daemon_set else self._parts(pod, nodes, related, volumes, is_zonal),
             related=tuple(each.name for each in related),
             rivals=tuple(each.name for each in rivals),
@@ -229,8 +230,11 @@ class PodsReader:
             is_exact=is_certain and (stand_in is None or stand_in.is_exact),
         )
 
-    def _is_large_enough(self, n: NodeId, pod: PlacedPod) -> bool:
-        return not node_resources_fit(pod, self._healthy[n], ())
+    def _large_enough_for(self, pod: PlacedPod) -> frozenset[str]:
+        if (size := frozenset(pod.requests.items())) not in self._large_enough:
+            fitting = (n for n, node in self._healthy.items() if not node_resources_fit(pod, node, ()))
+            self._large_enough[size] = frozenset(fitting)
+        return self._large_enough[size]
 
     def _nodes(self, pool: PodPool, owner: Owner, volumes: Sequence[VolumeScope]) -> list[NodeId]:
         """The nodes that its group's search, which knows no sizes, may choose."""

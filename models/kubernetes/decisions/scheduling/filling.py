@@ -25,12 +25,16 @@ def may_fill(free: Sequence[Amounts], count: int, request: Amounts, others: Sequ
     """
     others = [(each, number) for each, number in others if number > 0]
     total = {name: sum(each.get(name, 0) * number for each, number in others) for name in request}
-    # A node is full once the others take its gap in any one resource.
-    gaps = [{name: room[name] - request[name] + 1 for name in request if name in room} for room in free]
-    open_nodes = [gap for gap in gaps if all(amount > 0 for amount in gap.values())]
-    count -= len(gaps) - len(open_nodes)
-    within_reach = ({name: amount for name, amount in gap.items() if amount <= total[name]} for gap in open_nodes)
-    gaps = [gap for gap in within_reach if gap]
+    gaps, may_stay_open = list[Amounts](), len(free) - count
+    for room in free:
+        # A node is full once the others take its gap in any one resource.
+        gap = {name: room[name] - request[name] + 1 for name in request if name in room}
+        if min(gap.values(), default=1) <= 0:
+            count -= 1
+        elif within_reach := {name: amount for name, amount in gap.items() if amount <= total[name]}:
+            gaps.append(within_reach)
+        elif (may_stay_open := may_stay_open - 1) < 0:
+            return False
     if count <= 0 or count > len(gaps):
         return count <= 0
     return _weigh_enough(gaps, count, others) and _are_enough(gaps, count, others)
