@@ -45,7 +45,7 @@ def _sentences(search: EventSearch, *, has_failed: bool) -> Iterator[str]:
         yield "Its simulations have passed, which is not a proof."
     if search.why_joined:
         yield search.why_joined
-    elif quotas := [f"ResourceQuota/{each}" for each in group.constants.quotas]:
+    elif quotas := [f"ResourceQuota/{each}" for each in (group.under_quota or group).constants.quotas]:
         yield f"More orders of steps matter, because {some_of(quotas)} may refuse its pods."
     elif why := next(couplings(group.constants, evicts=question.effects.drains), ""):
         yield f"More orders of steps matter, because {why}."
