@@ -45,7 +45,7 @@ def workloads_behind(one: PropertyResult, owners: Owners) -> set[str]:
     """The workloads that a verdict is about; for a drain that hangs, those that it waits for. Empty if unknown."""
     if one.object_name in owners:
         return set(owners[one.object_name])
-    return {name for trace in one.traces for name in _awaited(trace, owners)}
+    return {name for trace in one.traces for name in awaited_by_drains(trace, owners)}
 
 
 def repeats(one: PropertyResult, known: Iterable[PropertyResult]) -> bool:
@@ -54,7 +54,7 @@ def repeats(one: PropertyResult, known: Iterable[PropertyResult]) -> bool:
     return all(each.codes in codes for each in one.traces)
 
 
-def _awaited(trace: Trace, owners: Owners) -> set[str]:
+def awaited_by_drains(trace: Trace, owners: Owners) -> set[str]:
     """The workloads for whose pods a drain waits at the end of a trace."""
     pods = (ref for ref in map(Ref.named, owners) if ref.kind == "Pod")
     awaited = (ref for ref in pods for last in trace.states[-1:] if last.get(f"pods[{ref.qualified_name}].awaited"))
@@ -153,7 +153,7 @@ def without_bystanders(
     for one in results:
         if one.name != CONVERGE or one.verdict is not Verdict.REFUTED or one.object_name in blocking:
             yield one
-        elif own := tuple(each for each in one.traces if blocking.isdisjoint(_awaited(each, owners))):
+        elif own := tuple(each for each in one.traces if blocking.isdisjoint(awaited_by_drains(each, owners))):
             yield evolve(one, traces=own)
         else:
             yield evolve(one, verdict=Verdict.UNDETERMINED, reason=_hidden_by(blocking), traces=())

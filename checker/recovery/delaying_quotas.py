@@ -14,7 +14,7 @@ import attrs
 
 from clusterproof.checker.inputs.targets.request import DELAYING_QUOTAS
 from clusterproof.checker.recovery.additions import may_divide
-from clusterproof.checker.recovery.cells import owners_in, without_bystanders, workloads_behind
+from clusterproof.checker.recovery.cells import awaited_by_drains, owners_in, without_bystanders, workloads_behind
 from clusterproof.checker.recovery.event_search import EventSearch
 from clusterproof.checker.recovery.left_out import UNFINISHED, unplayed
 from clusterproof.checker.recovery.plan import EventPlan, WorkloadGroup
@@ -119,16 +119,22 @@ def _search_of(part: WorkloadGroup, search: EventSearch) -> Iterator[EventSearch
     refuted, is_asked = tuple(_refuted_in(part, search)), search.question in part.questions
     if not (is_asked or refuted):
         return
-    has_same_nodes = part.inputs.topology == search.group.inputs.topology
     yield attrs.evolve(
         search,
         group=part,
         refuted=refuted,
         waiting=tuple(each for each in search.waiting if each.workload in part.workloads),
-        within_reach=search.within_reach.intersection(one.key for one in refuted if has_same_nodes),
+        within_reach=search.within_reach.intersection(one.key for one in refuted if _has_the_run(part, search, one)),
         is_decided=part.is_idle or not is_asked,
         unanswered=tuple(_unanswered(part, search)),
     )
+
+
+def _has_the_run(part: WorkloadGroup, search: EventSearch, one: PropertyResult) -> bool:
+    """Whether a part can repeat a counterexample of the whole group. It lacks the drains that other parts block."""
+    owners = owners_in(search.group.constants)
+    is_own = all(awaited_by_drains(each, owners).issubset(part.workloads) for each in one.traces)
+    return is_own and part.inputs.topology == search.group.inputs.topology
 
 
 def _refuted_in(part: WorkloadGroup, search: EventSearch) -> Iterator[PropertyResult]:

@@ -391,12 +391,17 @@ class _Attempts:
         return together.skipped(EXCEEDS_THE_MODEL) if group.exceeds_the_model else again.once(together)
 
     def under_the_quota(self, search: EventSearch) -> EventResult:
-        """Search for the same cells with the quota, and with all workloads that it counts."""
+        """Search for the same cells with the quota, and with all workloads that it counts.
+
+        No simulation stands in for this search, because the failure without the quota may be real.
+        """
         group, rows = search.group.under_quota, search.group.workloads
         assert group is not None
         group = attrs.evolve(group, workloads=rows, judged_elsewhere=frozenset(group.workloads).difference(rows))
         together = attrs.evolve(search, group=group)
-        return together.skipped(EXCEEDS_THE_MODEL) if group.exceeds_the_model else self.beside_guards(together)
+        if group.exceeds_the_model:
+            return together.skipped(EXCEEDS_THE_MODEL)
+        return attrs.evolve(self.beside_guards(together), simulated=None)
 
     def beside_all_pods(self, search: EventSearch) -> EventResult:
         """Search the whole cluster on its real nodes, because it matters how long a pod waits for room."""

@@ -266,3 +266,43 @@ def test_a_python_test_gets_the_delays(searched):
 def test_nobody_can_drop_the_quota_without_the_delays():
     """The setting of these searches is unknown to users."""
     assert run_on("check --event upgrade --set delaying_quotas=off", API, WEB, ROOMY).code == 2
+
+
+# ---------------------------------------------------------------- drains that a neighbour may block
+
+
+def test_a_part_does_not_contradict_a_drain_that_another_part_blocks():
+    """Without the property about drains, the simulation refutes the pinned workload, whose own search passes."""
+    blocking = budget("api", minAvailable=1)
+
+    assert shown("upgrade --workers 2 --property replicas-converge", API, PINNED, blocking, ROOMY)[1] == REFUTED
+
+
+@pytest.mark.parametrize(("maximum", "expected"), [(2, BUT), (1, PLAIN)])
+def test_a_pinned_pod_waits_for_a_drain_that_fails_at_the_largest_size(maximum, expected):
+    """The caveat of the autoscaled neighbour limits its proof, too."""
+    here = {"nodeSelector": {HOSTNAME: "worker-1"}}
+    scaled = workload("web", requests(cpu="100m"), pod=here), budget(maxUnavailable=1), builder.autoscaler(1, maximum)
+
+    assert shown("upgrade --workers 2", workload("api", pod=here), *scaled, quota({"pods": 5}))[0] == expected
+
+
+@pytest.mark.parametrize("pods", [2, 3], ids=["joined", "apart"])
+@pytest.mark.parametrize(("web", "expected"), [(PINNED, BUT), (WEB, PLAIN)], ids=["pinned", "free"])
+def test_a_pinned_pod_waits_for_the_finalizer_of_a_neighbour(pods, web, expected):
+    """It gets the caveat whether or not the quota joins both searches."""
+    api = workload("api")
+    api["spec"]["template"]["metadata"]["finalizers"] = ["example.com/backup"]
+
+    assert shown("upgrade --workers 2", api, web, quota({"pods": pods}))[1] == expected
+
+
+@pytest.mark.parametrize(("fails_apart", "expected"), [(True, "UNDETERMINED"), (False, PLAIN)])
+def test_no_simulation_answers_for_a_failure_without_the_quota(monkeypatch, fails_apart, expected):
+    """If the joined search then exceeds its allowance, the cell does not pass."""
+    monkeypatch.setattr(event_search, "_needs_the_quota", lambda search, _: fails_apart and search.group.under_quota)
+    monkeypatch.setattr("clusterproof.checker.recovery.large_searches.MAX_WORK", 400)
+    Path("app.yaml").write_text(as_text(API, WEB, workload("db"), quota({"pods": 4})))
+    Path("a.check.yaml").write_text("manifests: [app.yaml]\nevents: [upgrade]\nlarge_searches: simulate\n")
+
+    assert run_on("check a.check.yaml").cell()["shown"] == expected

@@ -35,7 +35,7 @@ import clusterproof
 from clusterproof.models.kubernetes.components.user_commands import USER_COMMANDS
 
 NOT_FOR_USERS = (
-    *("narration", "symmetry", "name", "obstacle"),
+    *("narration", "symmetry", "name", "obstacle", "general_states_factor"),
     *("to_shrink", "object_names", "reduction_switch", "calm_switch", "late_assumptions", "delayed", "termination"),
 )
 """Arguments of System that only the built-in models need."""

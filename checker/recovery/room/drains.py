@@ -6,7 +6,7 @@ budget count on a server that needs the uncordon, and `way_back.py` lets no drai
 
 from __future__ import annotations
 
-from collections.abc import Callable, Collection, Mapping
+from collections.abc import Callable, Collection, Iterator, Mapping
 from functools import cached_property
 from typing import NamedTuple
 
@@ -85,6 +85,7 @@ class _Drains:
             return result
         if not result.refuted and (own := self._unasked_holders(group)):
             return search.skipped(INTERRUPTED if self._is_interrupted else _waits_for(own))
+        result = attrs.evolve(result, cells=(*result.cells, *self._limited_by_its_group(search, result, passed)))
         # The guarantee about a server assumes the uncordon, just as the server's own proof does.
         guards = group.guards if result.lifted else group.modelled_guards  # the other waits have kept their limits
         needed = (group, *(each.server for each in guards))
@@ -107,6 +108,16 @@ class _Drains:
         awaited = ((row, name) for name in doubtful for each in rows if name in near[each] for row in rows[each])
         cells = (self._limited_cell(row, names) for row, names in grouped(dict.fromkeys(awaited)).items())
         return attrs.evolve(result, cells=(*result.cells, *cells))
+
+    def _limited_by_its_group(self, search: EventSearch, result: EventResult, passed: list[str]) -> Iterator[EventCell]:
+        """A workload of the same search may also hold up the drain by what the model lacks, such as a finalizer."""
+        group = search.group
+        doubtful = {each.about for each in _limits_of_drains(result)}.intersection(group.workloads)
+        others = grouped((row, name) for name in sorted(doubtful) for row in passed if row not in group.needing([name]))
+        if others and self.shared.may_hold(group) and (lacks_room(group) or self.shared.may_be_tied(group)):
+            for row in self._waiting_rows(search, group, [*others]):
+                limit = Limit(LimitKind.DRAIN_OF_OTHERS, detail=some_of(others[row]))
+                yield EventCell(workload=row, event=self.drain.event, limits=(limit,))
 
     def _unasked_holders(self, group: WorkloadGroup) -> list[str]:
         """A late binding comes even if the group blocks its own drain, which named properties may leave unchecked."""
@@ -190,14 +201,20 @@ class _Drains:
             group = search.group
             drains = [one for one in result.result.properties if one.name == drain_is_not_blocked.name]
             unproved = [one for one in drains if one.verdict not in (Verdict.PROVED, None)]
-            is_limited = any(not (e.is_minor or e.is_of_the_input) for one in drains for e in one.caveats)
             if unproved and self.shared.may_hold(group):
                 owners = owners_in(group.constants)
                 # A counterexample names one cause, and may hide that another workload of the group blocks a drain.
                 holding += sorted({*group.workloads, *(e for one in unproved for e in workloads_behind(one, owners))})
-            elif is_limited and self.shared.may_hold(group):
+            elif _limits_of_drains(result) and self.shared.may_hold(group):
                 limited += group.workloads
         return _Doubts([*dict.fromkeys(holding)], [*dict.fromkeys(limited)])
+
+
+def _limits_of_drains(result: EventResult) -> list[Limit]:
+    """What may block a drain although it is proved. Only the cells say that a group fails at its largest size."""
+    drains = (one for one in result.result.properties if one.name == drain_is_not_blocked.name)
+    caveats = [each for one in drains for each in one.caveats if not (each.is_minor or each.is_of_the_input)]
+    return caveats + [each for cell in result.cells for each in cell.limits if each.kind is LimitKind.LARGEST_SIZE]
 
 
 def _waits_for(holders: Collection[str]) -> StopReason:
