@@ -155,7 +155,7 @@ def test_a_search_that_is_too_large_names_the_webhook(cells):
 def test_a_group_that_exceeds_the_model_leaves_the_others_their_proofs(cells, monkeypatch):
     """Its cells name the quota that joins it."""
     large = [workload(name, replicas=200) for name in ("web", "db")]
-    monkeypatch.setitem(INPUTS, "quota", ("upgrade", [*large, quota({"pods": 700}), app("far", namespace="other")]))
+    monkeypatch.setitem(INPUTS, "quota", ("upgrade", [*large, quota({"pods": 500}), app("far", namespace="other")]))
 
     found = cells("quota")
 

@@ -30,7 +30,7 @@ EXPLORE = "explore --seed 1 --database none --examples 2 --bound seconds=600"
 STAYS = {"tolerations": [{"key": "node.kubernetes.io/unreachable", "operator": "Exists", "effect": "NoExecute"}]}
 PINNED = {"nodeSelector": {"kubernetes.io/hostname": "worker-1"}}
 GPU = "nvidia.com/gpu"
-QUOTA = thing("ResourceQuota", "team", "v1", spec={"hard": {"pods": "5"}})
+QUOTA = thing("ResourceQuota", "team", "v1", spec={"hard": {"count/pods": "5"}})
 """It refuses no pod here, but is tight enough to join two workloads."""
 BROKEN = {"upgrade": "drain-is-not-blocked", "worker-lost": "replicas-converge"}
 CELLS = [*product(("Deployment/a", "Deployment/b"), BROKEN)]
