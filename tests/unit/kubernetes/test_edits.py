@@ -6,7 +6,7 @@ from typing import Any
 
 import attrs
 import pytest
-from support.kubernetes.builder import budget, postgres, probe, read, spread, workload
+from support.kubernetes.builder import budget, postgres, probe, quota, read, spread, workload
 
 from clusterproof.checker.inputs.clusters.diffs import diffs_of
 from clusterproof.checker.inputs.clusters.edits import edits_json
@@ -68,3 +68,23 @@ def test_values_that_the_chart_reads(keys: list[str], file: str) -> None:
 
     assert places_of_fix(fix, written)[0].file == file
     assert [each.place.partition(":")[0] for each in diffs_of(fix, written, ())] == [file]
+
+
+def test_edits_begin_one_rollout() -> None:
+    """Each object gets one edit, and a new template comes after the objects that its pods need."""
+    web, team = workload(paused=True), quota({"pods": 1})
+    fixes = fix_of(web, {"spec": {"paused": None}}), fix_of(web, SPREAD), fix_of(team, {"spec": {"hard": {"pods": 2}}})
+
+    edits = edits_json(fixes, read(web, team).written, ())
+
+    assert [[*each["patch"]["spec"]] for each in edits] == [["hard"], ["paused", "template"]]
+
+
+def test_two_patches_of_a_list_both_stay() -> None:
+    """An edit has the items of all its fixes."""
+    web = workload()
+    fixes = [fix_of(web, {"spec": {"template": {"spec": spread(key=key)}}}) for key in "ab"]
+
+    (edit,) = edits_json(fixes, read(web).written, ())
+
+    assert len(edit["patch"]["spec"]["template"]["spec"]["topologySpreadConstraints"]) == 2
