@@ -29,7 +29,7 @@ def inter_pod_affinity(pod: PlacedPod, node: NodeInfo, all_nodes: Sequence[NodeI
         return AFFINITY
     if not satisfies_anti_affinity(pod, node, all_nodes):
         return ANTI_AFFINITY
-    if not _satisfies_existing_anti_affinity(pod, node, all_nodes):
+    if not satisfies_existing_anti_affinity(pod, node, all_nodes):
         return EXISTING_ANTI_AFFINITY
     return None
 
@@ -100,7 +100,7 @@ def satisfies_anti_affinity(pod: PlacedPod, node: NodeInfo, all_nodes: Sequence[
     )
 
 
-def _satisfies_existing_anti_affinity(pod: PlacedPod, node: NodeInfo, all_nodes: Sequence[NodeInfo]) -> bool:
+def satisfies_existing_anti_affinity(pod: PlacedPod, node: NodeInfo, all_nodes: Sequence[NodeInfo]) -> bool:
     """No term of a pod in the domain matches the incoming one. Source: filtering.go, satisfyExistingPodsAntiAffinity"""
     return not any(
         _same_domain(term.topology_key, node.spec.labels, info.spec.labels) and term_matches(other, term, pod)

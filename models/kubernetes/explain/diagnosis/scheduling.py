@@ -13,7 +13,10 @@ from clusterproof.models.kubernetes.api import DaemonSet, LabelSelector, PodSpec
 from clusterproof.models.kubernetes.api.selectors import matches
 from clusterproof.models.kubernetes.components import node_objects, scheduler
 from clusterproof.models.kubernetes.decisions.scheduler import FILTERS, explain, find_nodes_that_fit, fit_error
-from clusterproof.models.kubernetes.decisions.scheduling.inter_pod_affinity import EXISTING_ANTI_AFFINITY
+from clusterproof.models.kubernetes.decisions.scheduling.inter_pod_affinity import (
+    EXISTING_ANTI_AFFINITY,
+    satisfies_existing_anti_affinity,
+)
 from clusterproof.models.kubernetes.decisions.scheduling.pod_topology_spread import LABEL_MISSING
 from clusterproof.models.kubernetes.decisions.scheduling.refusal import Refusal
 from clusterproof.models.kubernetes.decisions.scheduling.snapshot import NodeInfo, PlacedPod
@@ -199,8 +202,19 @@ class _Rules:
         for pod, node, refusal_by in product(pods, self.nodes, FILTERS):
             if refusal := refusal_by(pod, node, self.nodes):
                 found.setdefault(node.spec.name, {})[refusal] = None
+        for node in self._repelling():
+            found.setdefault(node.spec.name, {})[EXISTING_ANTI_AFFINITY] = None
         of_nodes = ([*each] for each in found.values())
         return min((each for each in of_nodes if {*each[0].fields} & {*blamed}), key=len, default=[])
+
+    def _repelling(self) -> Iterator[NodeInfo]:
+        """The nodes from which other workloads keep the pod. Its own anti-affinity hides that."""
+
+        def is_other(pod: PlacedPod) -> bool:
+            return pod.namespace != self.pod.namespace or not matches(self.workload.selector, pod.labels)
+
+        nodes = [attrs.evolve(each, pods=tuple(filter(is_other, each.pods))) for each in self.nodes]
+        return (each for each in nodes if not satisfies_existing_anti_affinity(self.pod, each, nodes))
 
     def change_against(self, reasons: Sequence[Refusal]) -> SuggestedChange:
         """One change for several rules. It has patches only if each rule has one, because a part of it is no fix."""
