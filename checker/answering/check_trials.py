@@ -47,13 +47,16 @@ class Trials:
     progress: ProgressLine
     is_short: bool
     """Whether the trials have limits of their own, besides the bounds of the check."""
+    earlier: Subject | None = None
+    """The version of `--from`."""
     results: dict[tuple[frozenset[str], frozenset[CellKey]], CheckResult] = Factory(dict)
     """The result for each set of changes, and for the cells that they were tried on; none stands for all."""
     is_interrupted: bool = False
     _updates: Updates = attrs.field(init=False)
 
     def __attrs_post_init__(self) -> None:
-        self._updates = Updates(self.subject, self.progress.started + (self.subject.max_seconds or math.inf))
+        until = self.progress.started + (self.subject.max_seconds or math.inf)
+        self._updates = Updates(self.subject, until, self.earlier)
 
     def of(self, traces: Sequence[Trace]) -> Trial:
         """Try the fixes of a finding."""

@@ -29,9 +29,15 @@ from clusterproof.suggested_changes import SuggestedChange
 from clusterproof.wording import series
 
 
-def tried_update(subject: Subject, changes: Sequence[SuggestedChange], names: Collection[str]) -> TriedUpdate:
-    """Play the update, and add the fixes that let it end. names: the workloads that get a new pod template."""
-    plan, hangs = _played(subject, changes, names)
+def tried_update(
+    subject: Subject, deployed: Subject, changes: Sequence[SuggestedChange], names: Collection[str]
+) -> TriedUpdate:
+    """Play the update, and add the fixes that let it end.
+
+    deployed: the version that runs now.
+    names: the workloads that get a new pod template.
+    """
+    plan, hangs = _played(subject, deployed, changes, names)
     for make in FURTHER_FIXES:
         further = []
         for name in (name for name, each in hangs.items() if not each.was_broken):
@@ -39,7 +45,7 @@ def tried_update(subject: Subject, changes: Sequence[SuggestedChange], names: Co
             if target and (fix := make(target)):
                 further.append(change(target.written.source, name, advice(for_the_update(fix))))
         while further:  # a fix stays only if it helps beside the others that stay
-            new_plan, left = _played(subject, combined(changes, further), names)
+            new_plan, left = _played(subject, deployed, combined(changes, further), names)
             helping = [each for each in further if each.object_name not in left]
             if helping == further:
                 changes, plan, hangs = combined(changes, further), new_plan, left
@@ -54,33 +60,34 @@ def tried_update(subject: Subject, changes: Sequence[SuggestedChange], names: Co
 
 
 def _played(
-    subject: Subject, changes: Sequence[SuggestedChange], names: Collection[str]
+    subject: Subject, deployed: Subject, changes: Sequence[SuggestedChange], names: Collection[str]
 ) -> tuple[DrillPlan, dict[str, Hang]]:
     """The plan with some changes, and what hangs. Other applications take part only if they compete for capacity."""
-    old, new = (plan_for_check(with_manifests(subject.request), each) for each in _versions(subject, changes))
+    old, new = (plan_for_check(with_manifests(subject.request), each) for each in _versions(subject, deployed, changes))
     if large := {name for row in new.cluster.unsimulated for name in row.workloads if name in names and not row.broken}:
         raise NotTried(f"there are too many pods in {series(sorted(large))}")
     if not new.cluster.competes_for_capacity:
         old, new = (within(each, {*names, *each.cluster.neighbours}) for each in (old, new))
     try:
-        return new, hangs_of(old.cluster, new.cluster)
+        return new, {name: each for name, each in hangs_of(old.cluster, new.cluster).items() if name in names}
     except LimitError as error:
         raise NotTried(reason_text(why_unanswered(error))) from None
 
 
-def _versions(subject: Subject, changes: Sequence[SuggestedChange]) -> tuple[Inputs, Inputs]:
-    """The inputs without and with some changes. Both have the nodes of the trial, and the pods of a dump."""
+def _versions(subject: Subject, deployed: Subject, changes: Sequence[SuggestedChange]) -> tuple[Inputs, Inputs]:
+    """The inputs that run now, and those with some changes. Assumed nodes and the pods of a dump are in both."""
     old, request = subject.inputs, with_manifests(subject.request)
     assert old is not None
+    assert deployed.inputs is not None
     new = patched_inputs(old, request, changes)
     if request.nodes or old.has_real_nodes:
-        topology = new.topology
+        before, after = old.topology, new.topology
     elif request.events:
-        topology = with_events_preset(new, request).topology
+        before = after = with_events_preset(new, request).topology
     else:
-        topology = subject.topology or new.topology
+        before = after = subject.topology or new.topology
     running = attrs.evolve(new.applied[0], status=old.applied[0].status)
-    return attrs.evolve(old, topology=topology), attrs.evolve(new, topology=topology, applied=(running,))
+    return attrs.evolve(deployed.inputs, topology=before), attrs.evolve(new, topology=after, applied=(running,))
 
 
 def _keeps_pods(workload: Workload) -> bool:

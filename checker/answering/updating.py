@@ -25,6 +25,8 @@ class Updates:
     subject: Subject
     until: float
     """The end of all trials, by `work_clock.now`."""
+    earlier: Subject | None = None
+    """The version of `--from`, whose pods are the running ones."""
     known: dict[frozenset[str], TriedUpdate] = Factory(dict)
 
     def of(self, changes: Sequence[SuggestedChange]) -> TriedUpdate:
@@ -45,7 +47,7 @@ class Updates:
             raise NotTried(_INTERRUPTED)
         try:
             with dropped_when(lambda: work_clock.now() > self.until):
-                return tried_update(self.subject, changes, names)
+                return tried_update(self.subject, self.earlier or self.subject, changes, names)
         except KeyboardInterrupt:
             raise NotTried(_INTERRUPTED) from None
         except Overdue:

@@ -2,12 +2,27 @@
 
 from __future__ import annotations
 
+from pathlib import Path
 from typing import Any
 
 import pytest
 from support.harness.commands import run_on
 from support.kubernetes import dumps
-from support.kubernetes.builder import apart, default_class, disk, ports, prefers, quota, service, spread, workload
+from support.kubernetes.builder import (
+    apart,
+    as_text,
+    budget,
+    default_class,
+    disk,
+    node,
+    ports,
+    prefers,
+    quota,
+    requests,
+    service,
+    spread,
+    workload,
+)
 
 from clusterproof.checker.answering import update_trials
 from clusterproof.checker.search.simulator.records import StepLimitError
@@ -101,7 +116,7 @@ def test_two_rules_get_one_fix() -> None:
     for each in fix["edits"]:
         web = merged(web, each["patch"])
 
-    assert (fix["effect"], len(fix["edits"]), run_on(command, web).code) == ("not tried", 2, 0)
+    assert (fix["effect"], len(fix["edits"]), run_on(command, web).code) == ("not tried", 1, 0)
 
 
 @pytest.mark.parametrize("pod", [{}, apart()])
@@ -121,3 +136,31 @@ def test_disks_stay_in_their_zone(claims: list[Any], key: str) -> None:
     data = run_on(f"drill {LOSS} --zones=2", web, service(), default_class()).data
 
     assert "spread" in [each["kind"] for each in data[key]]
+
+
+@pytest.mark.parametrize(("option", "fields"), [("", ["template", "strategy"]), ("--from=old.yaml", ["template"])])
+def test_the_earlier_version_runs(option: str, fields: list[str]) -> None:
+    """With --from, the update begins with the pods of the earlier version."""
+    Path("old.yaml").write_text(as_text(workload(replicas=2)), encoding="utf-8")
+
+    fix = only_fix(f"{CHECK} {option}", workload(replicas=2, pod=apart()))
+
+    assert (fix["effect"], fields_of(fix)) == ("proved", fields)
+
+
+def test_a_new_node_moves_no_disk() -> None:
+    """The running pods were placed without the node that a fix adds, so their disks may still share a zone."""
+    db = workload("db", requests(cpu="1"), kind="StatefulSet", replicas=3, volumeClaimTemplates=[disk()])
+    big, nodes = workload("big", requests(cpu="3500m")), [node(each, {ZONE: each}, {"cpu": "4"}) for each in "abc"]
+
+    fixes = run_on("check --try-fixes=on --event=upgrade", db, budget("db"), big, nodes=nodes).data["fixes"]
+
+    assert {each["effect"] for each in fixes} == {"update hangs"}
+
+
+@pytest.mark.parametrize("pod", [{}, apart()])
+def test_an_own_rule_hides_no_other(pod: Any) -> None:
+    """The advice also names the anti-affinity of another workload that repels the pod."""
+    data = run_on(CHECK, workload(pod=apart("db")), workload("db", kind="StatefulSet", pod=pod)).data
+
+    assert ("other pods" in data["findings"][0]["change"]) is bool(pod)

@@ -24,18 +24,20 @@ from clusterproof.checker.drill.simulate.obstacles import (
 )
 from clusterproof.checker.drill.simulate.world import World
 from clusterproof.checker.inputs.clusters.events.catalogue import CHANGE
-from clusterproof.checker.inputs.clusters.events.script import UPDATED_KINDS, Transition, Wave
+from clusterproof.checker.inputs.clusters.events.script import UPDATED_KINDS, EventStep, Transition, Wave
 from clusterproof.checker.inputs.clusters.facts.applications import Application
 from clusterproof.checker.inputs.clusters.facts.hooks import recreated_by
 from clusterproof.checker.inputs.clusters.facts.targets import target_of
 from clusterproof.checker.search.simulator.records import LimitError, OutOfIdsError
 from clusterproof.data_classes import frozen
 from clusterproof.models.kubernetes import api
+from clusterproof.models.kubernetes.components import faults
 from clusterproof.models.kubernetes.explain.catalogue.fix import Fix, head_of_workload, together
 from clusterproof.models.kubernetes.explain.catalogue.resources import raise_quota
 from clusterproof.models.kubernetes.explain.catalogue.rollouts import stop_first
 from clusterproof.models.kubernetes.explain.catalogue.spread import VOLUMES_APART
 from clusterproof.models.kubernetes.setup.workloads import Workload, full_name, kind_of
+from clusterproof.models.kubernetes.state.names import NodeId
 
 FURTHER_FIXES = (raise_quota, stop_first)
 """The fixes that may let an update end. The one that keeps all pods running comes first."""
@@ -74,11 +76,13 @@ def _transition(old: DrilledCluster, new: DrilledCluster) -> Transition:
         if (name := full_name(each)) in changed and kind_of(each) in UPDATED_KINDS
     }
     recreated = tuple(name for name in running if recreated_by(changed[name]))
+    added = {each.name for each in new.topology.nodes} - {each.name for each in old.topology.nodes}
     return Transition(
         running=running,
         restarted=frozenset(running),
         config_maps=new.manifests.config_maps,
         waves=(Wave(deleted=recreated, applied=tuple(running)),),
+        added_nodes=() if new.present.has_placement else tuple(map(NodeId, sorted(added))),
     )
 
 
@@ -112,6 +116,7 @@ def _hangs(player: Player, transition: Transition, spare_names: int) -> dict[str
 
 def _played(world: World, transition: Transition) -> Iterator[tuple[str, Hang]]:
     """Pods that cannot start with or without the fix have a finding of their own, and say nothing about it."""
+    world.follow(map(EventStep(action=faults.start_node).on, transition.added_nodes))
     broken = workloads_lacking_pods(world.state, world.workload_of)
     (script,) = CHANGE.scripts(world.cluster.site)
     world.play(CHANGE, script, {}).require_end()

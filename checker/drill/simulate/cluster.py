@@ -357,6 +357,7 @@ def scope_of(cluster: DrilledCluster, new_nodes: Sequence[api.NodeSpec] = ()) ->
     failing = (each for each in lacking if not cluster.present.is_starting(each))
     replaced = tuple(node.name for node in (*nodes, *new_nodes)) if new_nodes else ()
     deletable = tuple(node.name for node in (*nodes, *new_nodes)) if cluster.tries_remedies else replaced
+    deletable += cluster.transition.added_nodes if cluster.transition else ()
     names |= {"delete-node": None} if deletable else {}
     targets = {"delete_node": deletable, "exclude_from_balancers": replaced}
     # `Calls` adds the outages of a proxy to its addresses, so that the fixes of applications need no proxy.

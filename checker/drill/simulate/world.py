@@ -129,7 +129,8 @@ class World:
         self._together: Colocation | None = None
         self._choice: object = None
         self._restarts_history = False
-        self.follow(step for node in new for step in without_machine(NodeId(node.name)))
+        absent = *(NodeId(each.name) for each in new), *(cluster.transition.added_nodes if cluster.transition else ())
+        self.follow(step for n in absent for step in without_machine(n))
         self.sim.recording, self.sim.prefer = True, self._option
         self._empty = self.sim.mark()
         self._deployed: tuple[Placement, Mark] | None = None

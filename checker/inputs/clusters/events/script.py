@@ -99,6 +99,8 @@ class Transition:
     config_maps: tuple[ConfigMap, ...]
     """The ConfigMaps that the running pods have read."""
     waves: tuple[Wave, ...]
+    added_nodes: tuple[NodeId, ...] = ()
+    """The nodes that do not exist yet when the old pods are placed."""
 
     @property
     def applied(self) -> set[str]:
