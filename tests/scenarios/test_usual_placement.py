@@ -143,3 +143,12 @@ def test_a_placement_that_a_dump_shows_is_not_unusual(nodes, is_unusual):
 def test_each_advice_mends_the_drain(pod, zones):
     """The drain is proved if the pods keep apart, or if each zone has a second worker."""
     assert run_on("check --event upgrade", *database(3, **pod), nodes=workers(zones)).code == 0
+
+
+def test_keeping_apart_is_no_fix_for_disks_that_share_a_worker():
+    """Its update hangs on the pods of the dump. The blocked drain and the missing pod stay one error."""
+    pods = [dumps.pod(f"db-{number}", node, owner="StatefulSet") for number, node in enumerate(("n1", "n1", "n2"))]
+    ran = run_on("check --event upgrade --try-fixes on", *database(3), *pods, *workers("abc"))
+
+    assert ran.diagnostics == [("error", "unschedulable")]
+    assert {each["effect"] for each in ran.data["fixes"]} == {"update hangs"}

@@ -7,7 +7,7 @@ from textwrap import dedent
 
 from attrs import evolve
 
-from clusterproof.checker.render.fixes import FIX, fix_rows
+from clusterproof.checker.render.fixes import FIX, NO_FIX, fix_rows
 from clusterproof.checker.render.outages.text import outage_lines
 from clusterproof.checker.render.phrases import reasons
 from clusterproof.checker.reports.conclusion.answers import Answer
@@ -55,10 +55,11 @@ def unrecovered_diagnostics(outcome: ReportData) -> Iterator[Diagnostic]:
 
 
 def _flaws(refuted: Sequence[PropertyResult]) -> Iterator[Finding]:
-    """Findings of different properties are one flaw if the same changes of the same objects mend them."""
+    """Findings of different properties are one flaw if the same changes of the same objects are meant to mend them."""
 
     def remedy(finding: Finding) -> object:
-        changes = dict(fix_rows(finding.traces)).get(FIX, ())
+        rows = dict(fix_rows(finding.traces))
+        changes = rows.get(FIX) or rows.get(NO_FIX, ())
         return frozenset(changes) if any(SuggestedChange.of(each).object_name for each in changes) else id(finding)
 
     for own in grouped((remedy(each), each) for each in findings(refuted)).values():
