@@ -11,14 +11,13 @@ from typing import Any
 
 import requests
 from attrs import define, field
+from observed.objects import CLUSTER_WIDE, collection_of
 
 from clusterproof.models.operators.confirming import real_server
 from clusterproof.models.operators.confirming.real_server import ADMIN, RealServer
 
 GUEST = "guest"
 """A user with only the rights that a test gives it with a RoleBinding."""
-
-PLURALS = {"Ingress": "ingresses", "PodMetrics": "pods"}
 
 KUBECONFIG = """\
 apiVersion: v1
@@ -30,9 +29,9 @@ current-context: here
 """
 
 
-def missing_programs() -> list[str]:
-    """Return the programs that an API server needs and that are not on the PATH."""
-    return real_server.missing_programs((*real_server.PROGRAMS, "kubectl"))
+def missing_programs(*further: str) -> list[str]:
+    """Return the programs that an API server needs, and the further ones, that are not on the PATH."""
+    return real_server.missing_programs((*real_server.PROGRAMS, "kubectl", *further))
 
 
 @define(eq=False)
@@ -79,9 +78,9 @@ class ControlPlane(RealServer):
 
     def create(self, item: dict[str, Any], namespace: str = "default") -> str:
         """Create an object and write its status, as its controller or kubelet would. Return its address."""
-        version, kind, metadata = item["apiVersion"], item["kind"], item["metadata"]
-        within = "" if kind in ("Namespace", "Node") else f"/namespaces/{metadata.get('namespace', namespace)}"
-        path = f"{self.server}/api{'s' * ('/' in version)}/{version}{within}/{PLURALS.get(kind, f'{kind.lower()}s')}"
+        kind, metadata = item["kind"], item["metadata"]
+        within = {} if kind in CLUSTER_WIDE else {"namespace": metadata.get("namespace", namespace)}
+        path = self.server + collection_of(item | {"metadata": within})
         status = item.get("status", {})
         if kind == "Node":  # the API server refuses two conditions of one type
             status = status | {"conditions": status["conditions"][-1:]}
@@ -92,8 +91,8 @@ class ControlPlane(RealServer):
             assert written.ok, written.text
         return f"{path}/{metadata['name']}"
 
-    def start(self, *options: str) -> None:
-        """Start everything and wait until the API server answers. options: more for the controller manager.
+    def start(self) -> None:
+        """Start everything and wait until the API server answers.
 
         The settings are the defaults, except for what one machine without a network needs, and for the limits of
         requests per second: many scenarios share one cluster, and must not slow one another down.
@@ -102,7 +101,7 @@ class ControlPlane(RealServer):
         common = (f"--kubeconfig={self.kubeconfig}", "--secure-port=0", "--leader-elect=false",
                   "--kube-api-qps=500", "--kube-api-burst=1000")  # fmt: skip
         key = f"--service-account-private-key-file={self.folder}/accounts.key"
-        self.run("kube-controller-manager", *common, key, *options)
+        self.run("kube-controller-manager", *common, key)
         self.run("kube-scheduler", *common)
 
     def pause(self, seconds: float) -> None:

@@ -8,16 +8,14 @@ does not reach the API server. On a Pod, `played/listens: never` keeps its conta
 
 from __future__ import annotations
 
-import copy
 import heapq
 import itertools
-import multiprocessing
 import queue
 import threading
 import time
-from collections.abc import Callable, Iterator
+from collections.abc import Callable
 from concurrent.futures import ThreadPoolExecutor
-from contextlib import contextmanager, suppress
+from contextlib import suppress
 from datetime import UTC, datetime, timedelta
 from typing import Any
 
@@ -76,6 +74,7 @@ class Kubelets:
 
     new_session: Callable[[], requests.Session]
     server: str
+    listens_after: float = LISTENS_AFTER
     nodes: dict[str, dict[str, Any]] = Factory(dict)
     machines: dict[str, str] = Factory(dict)
     """`on`, `off` or `cut`."""
@@ -110,7 +109,7 @@ class Kubelets:
         """Send a request without waiting for the answer; those about one pod or node arrive in order."""
         thing = path.removesuffix("/status")
         sender, session = self._senders[hash(thing) % len(self._senders)]
-        sender.submit(session.request, method, f"{self.server}{path}", json=body, headers=headers, timeout=10)
+        sender.submit(session.request, method, f"{self.server}{path}", json=body, headers=headers, timeout=120)
 
     # ---------------------------------------------------------------- machines
     def _node(self, kind: str, node: dict[str, Any]) -> None:
@@ -256,7 +255,7 @@ class Kubelets:
         containers.listens, containers.ready = False, not probes
         self._report(containers)
         if _played(pod, "listens") != "never":
-            self._timer(containers, LISTENS_AFTER, self._listens)
+            self._timer(containers, self.listens_after, self._listens)
 
     def _listens(self, containers: Containers) -> None:
         containers.listens = containers.running
@@ -297,19 +296,3 @@ class Kubelets:
         }  # fmt: skip
         path = f"/api/v1/namespaces/{pod['metadata']['namespace']}/pods/{pod['metadata']['name']}/status"
         self._send("PATCH", path, {"metadata": {"uid": pod["metadata"]["uid"]}, "status": status}, STRATEGIC)
-
-
-def _play(session: requests.Session, server: str) -> None:
-    Kubelets(lambda: copy.deepcopy(session), server).run()
-
-
-@contextmanager
-def played_kubelets(session: requests.Session, server: str) -> Iterator[None]:
-    """Play the kubelets for a while. They get a process of their own, because their threads never end."""
-    process = multiprocessing.get_context("spawn").Process(target=_play, args=(session, server), daemon=True)
-    process.start()
-    try:
-        yield
-    finally:
-        process.kill()
-        process.join()

@@ -3,17 +3,41 @@
 from __future__ import annotations
 
 import json
+import threading
 import time
 from collections.abc import Callable
-from typing import Any
 
 import requests
+from support.kubernetes.builder import Object
+
+WORKLOADS = ("Deployment", "StatefulSet", "DaemonSet")
+CLUSTER_WIDE = ("Namespace", "Node", "PriorityClass", "StorageClass", "CSIDriver")
 
 
-def watch(session: requests.Session, server: str, path: str, tell: Callable[[str, dict[str, Any]], None]) -> None:
-    """Tell every object under a path of the API, and every change, for ever."""
+def collection_of(thing: Object) -> str:
+    """Return the path under which the API server keeps objects like this one."""
+    version, kind, namespace = thing["apiVersion"], thing["kind"].lower(), thing["metadata"].get("namespace")
+    group = f"/apis/{version}" if "/" in version else f"/api/{version}"
+    within = f"/namespaces/{namespace}" if namespace else ""
+    plural = f"{kind}es" if kind.endswith("s") else f"{kind}s"
+    return f"{group}{within}/{'pods' if kind == 'podmetrics' else plural}"
+
+
+def path_of(thing: Object) -> str:
+    """Return the path of an object."""
+    return f"{collection_of(thing)}/{thing['metadata']['name']}"
+
+
+def watch(
+    session: requests.Session,
+    server: str,
+    path: str,
+    tell: Callable[[str, Object], None],
+    ended: threading.Event | None = None,
+) -> None:
+    """Tell every object under a path of the API, and every change, for ever or until an end."""
     version = ""
-    while True:
+    while not (ended and ended.is_set()):
         try:
             if not version:
                 listed = session.get(f"{server}{path}", timeout=30).json()
@@ -34,6 +58,37 @@ def watch(session: requests.Session, server: str, path: str, tell: Callable[[str
             time.sleep(0.5)
 
 
-def is_ready(thing: dict[str, Any]) -> bool:
+def is_ready(thing: Object) -> bool:
     """Return whether a pod or node has the condition Ready."""
     return any(c["type"] == "Ready" and c["status"] == "True" for c in thing["status"].get("conditions", []))
+
+
+def is_terminating(pod: Object) -> bool:
+    """Return whether a pod has been deleted, and is still there."""
+    return "deletionTimestamp" in pod["metadata"]
+
+
+def node_of(pod: Object) -> str:
+    """Return the node of a pod; empty if it has none."""
+    return pod["spec"].get("nodeName", "")
+
+
+def claims_of(pod: Object) -> set[str]:
+    """Return the names of the claims that a pod mounts."""
+    sources = (each.get("persistentVolumeClaim") for each in pod["spec"].get("volumes", ()))
+    return {each["claimName"] for each in sources if each}
+
+
+def row_of(thing: Object) -> str:
+    """Return the name that an object has in reports, such as Deployment/web."""
+    return f"{thing['kind']}/{thing['metadata']['name']}"
+
+
+def owner_of(pod: Object) -> str:
+    """Return the row of a pod's workload; empty for an orphan."""
+    if "ownerReferences" not in pod["metadata"]:
+        return ""
+    owner = pod["metadata"]["ownerReferences"][0]
+    if owner["kind"] == "ReplicaSet":
+        return f"Deployment/{owner['name'].rpartition('-')[0]}"
+    return f"{owner['kind']}/{owner['name']}"

@@ -1,0 +1,86 @@
+"""Plays one event on a new installation of an application, and notes what happens."""
+
+from __future__ import annotations
+
+from collections.abc import Iterator
+from typing import NamedTuple
+
+from observed.client import InvalidError
+from observed.installation import Installation
+from observed.judge.draw import Application
+from observed.judge.events import Judge
+from observed.judge.fixes import apply_fix
+from observed.judge.reasons import Reason
+from observed.objects import WORKLOADS, node_of, owner_of
+from support.kubernetes.builder import Object
+
+EVENTS = ("rollout", "upgrade", "worker-lost")
+
+
+class Play(NamedTuple):
+    """An event, and what it strikes."""
+
+    event: str
+    target: int = 0
+    """The number of the restarted workload, or that of the lost worker among those that have pods."""
+
+
+def plays_of(application: Application) -> Iterator[Play]:
+    """Yield a rollout of each workload, an upgrade of all workers in turn, and the loss of each worker with pods."""
+    yield from (Play("rollout", number) for number in range(len(application.rows)))
+    yield Play("upgrade")
+    pods = sum(each["spec"].get("replicas", 1) for each in application.manifests if each["kind"] in WORKLOADS)
+    yield from (Play("worker-lost", number) for number in range(min(pods, len(application.nodes))))
+
+
+def plays_of_fix(application: Application, fix: Object) -> Iterator[Play]:
+    """Yield the plays of the cells that a fix is for."""
+    for each in plays_of(application):
+        rows = [application.rows[each.target]] if each.event == "rollout" else application.rows
+        if any(cell["event"] == each.event and cell["workload"] in rows for cell in fix["cells"]):
+            yield each
+
+
+def perform(judge: Judge, application: Application, play: Play, fix: Object | None = None) -> Object:
+    """Install an application, apply a fix over it, and play the event unless something is stuck by then.
+
+    The outcome has the stuck workloads of each phase that was reached: `install`, `update`, `event` and `return`.
+    """
+    installation = judge.installation
+    installation.add_workers(application.nodes)
+    judge.canary.catch_up()  # the scheduler knows all workers
+    installation.apply(*application.manifests)
+    stuck = {"install": judge.settle()}
+    if fix:
+        try:
+            apply_fix(installation, application, fix)
+            stuck["update"] = judge.settle()
+        except InvalidError as error:
+            stuck["update"] = dict.fromkeys(application.rows, Reason("invalid", str(error)))
+    outcome = {"event": play.event, "struck": application.rows, "stuck": stuck, "start": _placement(installation)}
+    if not stuck.get("update", stuck["install"]):
+        _strike(judge, play, outcome)
+    return outcome | {"end": _placement(installation)}
+
+
+def _strike(judge: Judge, play: Play, outcome: Object) -> None:
+    installation, stuck = judge.installation, outcome["stuck"]
+    if play.event == "rollout":
+        outcome["struck"] = [outcome["struck"][play.target]]
+        stuck["event"] = judge.rollout(*outcome["struck"])
+    elif play.event == "upgrade":
+        for worker in installation.workers:
+            outcome["worker"], stuck["event"] = worker, judge.upgrade(worker)
+            if stuck["event"]:
+                break
+    else:
+        used = [*filter(installation.drainable, installation.workers)] or installation.workers
+        outcome["worker"] = worker = used[play.target % len(used)]
+        outcome["struck"] = sorted({*map(owner_of, installation.pods(on=worker))})
+        stuck["event"] = judge.lose(worker)
+        installation.bring_back()
+        stuck["return"] = judge.settle()
+
+
+def _placement(installation: Installation) -> dict[str, str]:
+    return {each["metadata"]["name"]: node_of(each) for each in installation.pods()}

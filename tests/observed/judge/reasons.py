@@ -1,0 +1,79 @@
+"""Finds Kubernetes' own reason why it does nothing more for a workload."""
+
+from __future__ import annotations
+
+from http import HTTPStatus
+from typing import NamedTuple
+
+from observed.installation import UNREACHABLE, Installation
+from observed.judge.machines import lacks_disk
+from observed.objects import claims_of, is_ready, is_terminating, node_of
+from support.kubernetes.builder import Object
+
+WAITS = "waits"
+"""The code of a workload whose pod or disk Kubernetes never takes from a lost worker, whatever its settings are."""
+
+
+class Reason(NamedTuple):
+    """Why a workload has not recovered."""
+
+    code: str
+    detail: str
+
+
+def is_at_rest(installation: Installation) -> bool:
+    """Return whether the scheduler, the kubelets and the budgets owe no pod a step."""
+    # A budget may count an evicted pod of a StatefulSet for two minutes, although it is back.
+    if any(each["status"].get("disruptedPods") for each in installation.seen("PodDisruptionBudget")):
+        return False
+    return all(_rests(installation, pod) for pod in installation.pods())
+
+
+def _rests(installation: Installation, pod: Object) -> bool:
+    if node_of(pod) in installation.lost:
+        return is_terminating(pod) or _tolerates_loss(pod)
+    return not is_terminating(pod) and bool(is_ready(pod) or _obstacle(installation, pod))
+
+
+def reason_of(installation: Installation, row: str) -> Reason | None:
+    """Return why a workload lacks pods; None if Kubernetes shows no reason."""
+    pods = installation.pods(row)
+    away = [each for each in pods if node_of(each) in installation.lost and not row.startswith("DaemonSet/")]
+    for pod in away:
+        if row.startswith("StatefulSet/") or claims_of(pod):
+            return Reason(WAITS, pod["metadata"]["name"])
+        if _tolerates_loss(pod):
+            return Reason("never-evicted", pod["metadata"]["name"])
+    obstacles = (_obstacle(installation, pod) for pod in pods)
+    return next(filter(None, obstacles), None) or _refusal(installation, row)
+
+
+def _tolerates_loss(pod: Object) -> bool:
+    return any(
+        each.get("key") in (None, UNREACHABLE) and each.get("effect") in (None, "NoExecute")
+        for each in pod["spec"]["tolerations"]
+        if "tolerationSeconds" not in each
+    )
+
+
+def _obstacle(installation: Installation, pod: Object) -> Reason | None:
+    for each in pod["status"].get("conditions", ()):
+        if each.get("reason") == "Unschedulable":
+            return Reason("unschedulable", each["message"])
+    nodes = installation.client.seen("Node")
+    if node_of(pod) and lacks_disk(pod, nodes[node_of(pod)]):
+        for other in installation.pods():
+            if claims_of(other) & claims_of(pod) and other["status"]["phase"] == "Running":
+                return Reason("multi-attach", other["metadata"]["name"])
+    return None
+
+
+def _refusal(installation: Installation, row: str) -> Reason | None:
+    """Ask the API server whether it would admit another pod."""
+    workload = installation.applied[row]
+    spec = workload["spec"]["template"]["spec"]
+    disks = [{"name": each["metadata"]["name"]} for each in workload["spec"].get("volumeClaimTemplates", ())]
+    pod = {"metadata": {"name": "trial"}, "spec": spec | {"volumes": [*spec.get("volumes", ()), *disks]}}
+    path = f"/api/v1/namespaces/{workload['metadata']['namespace']}/pods?dryRun=All"
+    answer = installation.client.ask("POST", path, pod)
+    return Reason("pod-refused", answer.json()["message"]) if answer.status_code == HTTPStatus.FORBIDDEN else None
