@@ -74,7 +74,9 @@ def _strike(judge: Judge, play: Play, outcome: Object) -> None:
             if stuck["event"]:
                 break
     else:
-        used = [*filter(installation.drainable, installation.workers)] or installation.workers
+        # The scheduler breaks ties at random, so workers are told apart by their pods before their names.
+        held = {each: sorted(map(owner_of, installation.drainable(each))) for each in installation.workers}
+        used = sorted(filter(held.get, held), key=held.get) or installation.workers
         outcome["worker"] = worker = used[play.target % len(used)]
         outcome["struck"] = sorted({*map(owner_of, installation.pods(on=worker))})
         stuck["event"] = judge.lose(worker)

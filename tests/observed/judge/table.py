@@ -69,5 +69,6 @@ class Table:
             yield f"| {shown} | {' | '.join(str(self.cells[shown, each]) for each in columns)} |"
         yield ""
         for title, fixes in (("Tried fixes", self.fixes), ("Of these, for a stuck cell", self.needed_fixes)):
-            yield f"{title}: {fixes[Label.RECOVERED]} recovered, {fixes[Label.STUCK]} stuck, {fixes[None]} without a label."
+            recovered, stuck = fixes[Label.RECOVERED], fixes[Label.STUCK]
+            yield f"{title}: {recovered} recovered, {stuck} stuck, {fixes[None]} without a label."
         yield from sorted(self.failures) + sorted(self.notes)
