@@ -1,11 +1,23 @@
-"""A real API server for the tests of this folder."""
+"""A real API server, and a whole cluster, for the tests of this folder."""
 
 from __future__ import annotations
 
+import secrets
 from collections.abc import Iterator
+from contextlib import closing
 
 import pytest
+from observed.client import Client
 from observed.control_plane import ControlPlane, missing_programs
+from observed.installation import Installation
+from observed.judge.canary import Canary
+from observed.judge.cluster import PROGRAMS, running_cluster
+from observed.judge.events import Judge
+
+
+def _need_programs(*further: str) -> None:
+    if missing := missing_programs(*further):
+        pytest.skip(f"needs {', '.join(missing)} on the PATH (conda-forge: kubernetes-server, kubernetes-client, etcd)")
 
 
 @pytest.fixture(scope="module")
@@ -14,8 +26,7 @@ def api_server(tmp_path_factory: pytest.TempPathFactory) -> Iterator[ControlPlan
 
     They end with the file, because an idle server takes CPU time, and closes its connections.
     """
-    if missing := missing_programs():
-        pytest.skip(f"needs {', '.join(missing)} on the PATH (conda-forge: kubernetes-server, kubernetes-client, etcd)")
+    _need_programs()
     control_plane = ControlPlane(tmp_path_factory.mktemp("control-plane") / "data")
     try:
         control_plane.start_api_server()
@@ -23,3 +34,28 @@ def api_server(tmp_path_factory: pytest.TempPathFactory) -> Iterator[ControlPlan
     finally:
         control_plane.session.close()
         control_plane.stop()
+
+
+@pytest.fixture(scope="module")
+def client(tmp_path_factory: pytest.TempPathFactory) -> Iterator[Client]:
+    """Return a client of the judge's cluster, and let kubectl use that cluster."""
+    _need_programs(*PROGRAMS)
+    with running_cluster(tmp_path_factory.mktemp("cluster") / "data") as own, pytest.MonkeyPatch.context() as patch:
+        patch.setenv("KUBECONFIG", str(own.server.kubeconfig))
+        patch.setenv("KUBECACHEDIR", str(own.server.folder / "cache"))
+        yield own
+
+
+@pytest.fixture
+def installation(client: Client) -> Iterator[Installation]:
+    """Return an empty installation that is alone in the cluster."""
+    own = Installation(client, f"shop-{secrets.token_hex(4)}")
+    yield own
+    own.remove()
+
+
+@pytest.fixture
+def judge(installation: Installation) -> Iterator[Judge]:
+    """Return a judge of that installation, which waits only for its canary."""
+    with closing(Canary(installation.client)) as canary:
+        yield Judge(installation, canary, quiet_seconds=0)

@@ -202,7 +202,9 @@ class Installation:
 
     def live(self, row: str) -> Object:
         """Return an applied object with its present status."""
-        return next((each for each in self.seen(self.applied[row]["kind"]) if row_of(each) == row), self.applied[row])
+        applied = self.applied[row]
+        same = (each for each in self.seen(applied["kind"]) if each["metadata"]["uid"] == applied["metadata"]["uid"])
+        return next(same, applied)
 
     def workloads(self) -> list[str]:
         """Return the rows of the workloads."""

@@ -43,7 +43,8 @@ def now(*, micro: bool = False, ago: int = 0) -> str:
     return moment.strftime("%Y-%m-%dT%H:%M:%S.%fZ" if micro else "%Y-%m-%dT%H:%M:%SZ")
 
 
-def _played(thing: dict[str, Any], key: str, default: str = "") -> str:
+def played(thing: dict[str, Any], key: str, default: str = "") -> str:
+    """Return an annotation that says how to play a node or a pod."""
     return (thing["metadata"].get("annotations") or {}).get(f"played/{key}", default)
 
 
@@ -119,7 +120,7 @@ class Kubelets:
             return
         first = name not in self.nodes
         self.nodes[name] = node
-        before, machine = self.machines.get(name, "off"), _played(node, "machine", "on")
+        before, machine = self.machines.get(name, "off"), played(node, "machine", "on")
         if machine != before:
             self.machines[name] = machine
             for containers in [c for c in self.pods.values() if c.seen["spec"].get("nodeName") == name]:
@@ -198,7 +199,7 @@ class Kubelets:
             if containers is None:
                 number = next(self._addresses)
                 address = f"10.1.{number // 250}.{number % 250 + 1}"
-                containers = self.pods[uid] = Containers(pod, crash=_played(pod, "crash"), address=address)
+                containers = self.pods[uid] = Containers(pod, crash=played(pod, "crash"), address=address)
             containers.seen = pod
             if self.machines.get(pod["spec"]["nodeName"]) == "on":
                 self._look(containers)
@@ -219,12 +220,12 @@ class Kubelets:
         elif not containers.running and not containers.since:
             containers.since = now()
             self._timer(containers, START_SECONDS, self._initialise)
-        elif containers.ready and (seconds := _played(pod, "unready-seconds")):
+        elif containers.ready and (seconds := played(pod, "unready-seconds")):
             containers.life += 1
             containers.ready, containers.since = False, now(ago=int(seconds))
             self._report(containers, backdated=containers.since)
-        elif _played(pod, "crash") != containers.crash:
-            containers.crash = _played(pod, "crash")
+        elif played(pod, "crash") != containers.crash:
+            containers.crash = played(pod, "crash")
             containers.restarts += 1
             containers.life += 1
             self._started(containers)
@@ -239,7 +240,7 @@ class Kubelets:
         self._later(seconds, still)
 
     def _initialise(self, containers: Containers) -> None:
-        app = _played(containers.seen, "waits-for")
+        app = played(containers.seen, "waits-for")
         if app and not self._answers(containers.seen["metadata"]["namespace"], app):
             self._timer(containers, START_SECONDS, self._initialise)
         else:
@@ -254,7 +255,7 @@ class Kubelets:
         probes = any(each.get("readinessProbe") or each.get("startupProbe") for each in pod["spec"]["containers"])
         containers.listens, containers.ready = False, not probes
         self._report(containers)
-        if _played(pod, "listens") != "never":
+        if played(pod, "listens") != "never":
             self._timer(containers, self.listens_after, self._listens)
 
     def _listens(self, containers: Containers) -> None:

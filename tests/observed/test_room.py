@@ -6,19 +6,43 @@ Clusters with enough room pass only while they are healthy.
 
 from __future__ import annotations
 
-import shutil
-from collections.abc import Iterator
-from contextlib import contextmanager
+from collections.abc import Mapping
+from http import HTTPStatus
 from pathlib import Path
 
 import pytest
-from attrs import evolve, frozen
-from observed.control_plane import ControlPlane, missing_programs
-from observed.kubelets import played_kubelets
-from observed.tight_clusters import ELSEWHERE, NAMESPACE, URGENT, App, Object, TightCluster
+from attrs import Factory, evolve, frozen
+from observed.installation import UNREACHABLE, Installation
+from observed.judge.events import Judge
+from observed.objects import is_ready, owner_of, path_of
 from support.harness.commands import run_command
+from support.kubernetes import builder
+from support.kubernetes.builder import ZONE, Object
 
 pytestmark = pytest.mark.slow
+
+ELSEWHERE, URGENT = "other", "urgent"
+SIZE = {"cpu": "4", "memory": "8Gi"}
+STAYS = {"key": UNREACHABLE, "operator": "Exists", "effect": "NoExecute"}
+
+
+@frozen
+class App:
+    """A Deployment, and the worker of each of its pods."""
+
+    name: str
+    workers: tuple[int, ...]
+    requests: Mapping[str, str]
+    namespace: str = ""
+    has_budget: bool = False
+    pod: Mapping[str, object] = Factory(dict)
+    """Further fields of its pods."""
+
+    def deployment(self) -> Object:
+        """Return it without replicas. Its pods are ready at once, and leave a lost node after a second."""
+        pod = {"tolerations": [STAYS | {"tolerationSeconds": 1}], **self.pod}
+        own = builder.workload(self.name, builder.requests(**self.requests) | builder.NO_PROBE, pod=pod, replicas=0)
+        return builder.with_metadata(own, namespace=self.namespace)
 
 
 @frozen
@@ -60,52 +84,28 @@ CASES = {
 }
 
 
-@pytest.fixture(scope="module")
-def server(tmp_path_factory: pytest.TempPathFactory) -> Iterator[ControlPlane]:
-    """Return a whole control plane with played kubelets, and let kubectl use it."""
-    if missing_programs() or not all(map(shutil.which, ("kube-controller-manager", "kube-scheduler"))):
-        pytest.skip("needs etcd, kube-apiserver, kube-controller-manager, kube-scheduler and kubectl on the PATH")
-    started = ControlPlane(tmp_path_factory.mktemp("room") / "data")
-    try:
-        started.start("--node-monitor-period=500ms", "--node-eviction-rate=10")
-        for namespace in (NAMESPACE, ELSEWHERE):
-            started.kubectl("create", "namespace", namespace)
-        started.kubectl("create", "priorityclass", URGENT, "--value=1000")
-        with played_kubelets(started.new_session(), started.server), pytest.MonkeyPatch.context() as patch:
-            patch.setenv("KUBECONFIG", str(started.kubeconfig))
-            patch.setenv("KUBECACHEDIR", str(started.folder / "cache"))
-            yield started
-    finally:
-        started.session.close()
-        started.stop()
+def build(cluster: Installation, *apps: App, zones: str = "") -> None:
+    """Run some Deployments on three workers. zones: a letter for each worker."""
+    cluster.add_workers(builder.node(str(n), {ZONE: zones[n - 1]} if zones else {}, SIZE) for n in (1, 2, 3))
+    cluster.apply(builder.thing("PriorityClass", URGENT, "scheduling.k8s.io/v1", value=1000))
+    for app in apps:
+        cluster.apply(app.deployment())
+        if app.has_budget:
+            cluster.apply(builder.budget(app.name))
+        cluster.place(f"Deployment/{app.name}", map(cluster.worker, app.workers))
+    cluster.wait_until_whole()
+    cluster.client.wait("the budgets have counted the pods", lambda: budgets_allow(cluster))
 
 
-@contextmanager
-def running(
-    server: ControlPlane, name: str, apps: tuple[App, ...], cordoned: tuple[int, ...] = (), zones: str = ""
-) -> Iterator[TightCluster]:
-    """Run a cluster for a while."""
-    built = TightCluster(server, name, apps, zones)
-    try:
-        built.build(cordoned)
-        yield built
-    finally:
-        built.remove()
+def budgets_allow(cluster: Installation) -> bool:
+    """Return whether each budget allows an eviction."""
+    return all(each["status"]["disruptionsAllowed"] for each in cluster.seen("PodDisruptionBudget"))
 
 
-@pytest.fixture(params=CASES)
-def cluster(server: ControlPlane, request: pytest.FixtureRequest) -> Iterator[TightCluster]:
-    """Return the running cluster of a case."""
-    with running(
-        server, request.param, CASES[request.param].apps, CASES[request.param].cordoned, CASES[request.param].zones
-    ) as built:
-        yield built
-
-
-def check(event: str, folder: Path) -> Object:
+def check(cluster: Installation, event: str, folder: Path) -> Object:
     """Return the JSON of a check of the running cluster."""
     options = f"--event={event}", "--cores=1", "--try-fixes=off", f"--out={folder}", f"--json={folder}/check.json"
-    return run_command("check", "--live", "-n", NAMESPACE, *options).data
+    return run_command("check", "--live", "-n", cluster.name, *options).data
 
 
 def struck_node(result: Object) -> str | None:
@@ -115,19 +115,24 @@ def struck_node(result: Object) -> str | None:
     return next((each["args"][0] for each in steps if each["action"] in ("crash-node", "crash-zone", "drain")), None)
 
 
-def test_the_cells_predict_what_recovers(cluster: TightCluster, tmp_path: Path) -> None:
+@pytest.mark.parametrize("case", CASES.values(), ids=CASES)
+def test_the_cells_predict_what_recovers(judge: Judge, case: Case, tmp_path: Path) -> None:
     """Just the refuted Deployments lack pods after the event, and all pass if none does."""
-    case = CASES[cluster.name]
-    result = check(case.event, tmp_path)
+    cluster = judge.installation
+    build(cluster, *case.apps, zones=case.zones)
+    cluster.cordon(*map(cluster.worker, case.cordoned))
+    result = check(cluster, case.event, tmp_path)
     verdicts = {each["workload"].rpartition("/")[2]: each["verdict"] or each["shown"] for each in result["cells"]}
-    node = struck_node(result) if "REFUTED" in verdicts.values() else cluster.node(1)
+    node = struck_node(result) if "REFUTED" in verdicts.values() else cluster.worker(1)
     assert node, "no counterexample takes a node away"
 
-    lost = cluster.zone_of(node) if case.zones else [node]
-    lacking = cluster.upgrade(node) if case.event == "upgrade" else cluster.lose(*lost)
+    zones = dict(zip(cluster.workers, case.zones or cluster.workers, strict=True))
+    lost = [each for each in zones if zones[each] == zones[node]]
+    stuck = judge.upgrade(node) if case.event == "upgrade" else judge.lose(*lost)
+    lacking = {row.rpartition("/")[2] for row in stuck}
 
     assert lacking == set(case.lacking)
-    assert verdicts.keys() == {each.name for each in case.apps if each.namespace == NAMESPACE}
+    assert verdicts.keys() == {each.name for each in case.apps if not each.namespace}
     assert {name for name, verdict in verdicts.items() if verdict == "REFUTED"} == lacking
     assert lacking or set(verdicts.values()) == {"simulated" if case.zones else "PROVED"}
 
@@ -138,31 +143,33 @@ SMALL = {"cpu": "100m"}
 UNRELATED = App("mail", (3,), SMALL)
 
 
-def proved(event: str, folder: Path) -> tuple[int, set[str]]:
+def proved(cluster: Installation, event: str, folder: Path) -> tuple[int, set[str]]:
     """Return the exit code of a check, and the Deployments that it proves."""
-    result = check(event, folder)
+    result = check(cluster, event, folder)
     cells = (each for each in result["cells"] if each["verdict"] == "PROVED")
     return result["exit_code"], {each["workload"].rpartition("/")[2] for each in cells}
 
 
-def test_an_unready_pod_under_a_budget_fails_an_upgrade(server: ControlPlane, tmp_path: Path) -> None:
+def test_an_unready_pod_under_a_budget_fails_an_upgrade(installation: Installation, tmp_path: Path) -> None:
     """The cluster passes until one pod is unready, and the API server then really refuses to evict the other."""
-    with running(server, "unready", (App("web", (1, 2), SMALL, has_budget=True), UNRELATED)) as cluster:
-        assert proved("upgrade", tmp_path) == (0, {"web", "mail"})
+    build(installation, App("web", (1, 2), SMALL, has_budget=True), UNRELATED)
+    assert proved(installation, "upgrade", tmp_path) == (0, {"web", "mail"})
 
-        cluster.make_unready("web")
-        code, names = proved("upgrade", tmp_path)
+    for_an_hour = {"metadata": {"annotations": {"played/unready-seconds": "3600"}}}
+    installation.client.send("PATCH", path_of(installation.pods("Deployment/web")[0]), for_an_hour)
+    installation.client.wait("the budget allows nothing", lambda: not budgets_allow(installation))
+    code, names = proved(installation, "upgrade", tmp_path)
 
-        assert cluster.refused_evictions() == {"web"}
-        assert (code, names) in ((1, {"mail"}), (3, {"mail"}))
+    answers = {owner_of(each): installation.evict(each).status_code for each in installation.pods() if is_ready(each)}
+    assert answers == {"Deployment/web": HTTPStatus.TOO_MANY_REQUESTS, "Deployment/mail": HTTPStatus.CREATED}
+    assert (code, names) in ((1, {"mail"}), (3, {"mail"}))
 
 
-def test_a_pod_on_a_dead_node_is_not_proved(server: ControlPlane, tmp_path: Path) -> None:
+def test_a_pod_on_a_dead_node_is_not_proved(installation: Installation, tmp_path: Path) -> None:
     """The cluster passes until a node dies whose pod stays there, and the unrelated workload keeps its proof."""
-    stays = {"tolerations": [{"key": "node.kubernetes.io/unreachable", "operator": "Exists", "effect": "NoExecute"}]}
-    with running(server, "dead", (App("web", (1, 2), SMALL, pod=stays), UNRELATED)) as cluster:
-        assert proved("rollout", tmp_path) == (0, {"web", "mail"})
+    build(installation, App("web", (1, 2), SMALL, pod={"tolerations": [STAYS]}), UNRELATED)
+    assert proved(installation, "rollout", tmp_path) == (0, {"web", "mail"})
 
-        cluster.switch_off(cluster.node(1))
+    installation.lose(installation.worker(1))
 
-        assert proved("rollout", tmp_path) in ((1, {"mail"}), (3, {"mail"}))
+    assert proved(installation, "rollout", tmp_path) in ((1, {"mail"}), (3, {"mail"}))

@@ -7,6 +7,7 @@ from typing import NamedTuple
 
 from observed.installation import UNREACHABLE, Installation
 from observed.judge.machines import lacks_disk
+from observed.kubelets import played
 from observed.objects import claims_of, is_ready, is_terminating, node_of
 from support.kubernetes.builder import Object
 
@@ -60,6 +61,9 @@ def _obstacle(installation: Installation, pod: Object) -> Reason | None:
     for each in pod["status"].get("conditions", ()):
         if each.get("reason") == "Unschedulable":
             return Reason("unschedulable", each["message"])
+    serving = {each["metadata"]["labels"].get("app") for each in installation.pods() if is_ready(each)}
+    if pod["status"]["phase"] == "Pending" and (app := played(pod, "waits-for")) and app not in serving:
+        return Reason("dependency", app)
     nodes = installation.client.seen("Node")
     if node_of(pod) and lacks_disk(pod, nodes[node_of(pod)]):
         for other in installation.pods():

@@ -17,11 +17,14 @@ from pathlib import Path
 
 import yaml
 from attrs import Factory, define
+from observed.client import Client
 from observed.control_plane import ControlPlane
+from observed.installation import Installation
 from observed.kubelets import Kubelets
-from observed.neighbours.strike import ZONE, Strike, Thing, path_of
+from observed.neighbours.strike import Strike
 from observed.objects import is_ready, watch
 from observed.record import cut_off
+from support.kubernetes.builder import ZONE, Object
 
 SECONDS_APART = 6
 """Copies begin one after the other, so that they do not slow one another down."""
@@ -36,9 +39,9 @@ class Observer:
     """For `namespace/Service`, since when it is `ok`, `some` or `down`."""
     missed_heartbeats: set[str] = Factory(set)
     """The nodes that were taken for lost although they ran. Their copies are void."""
-    _slices: dict[str, Thing] = Factory(dict)
+    _slices: dict[str, Object] = Factory(dict)
 
-    def note_slice(self, kind: str, thing: Thing) -> None:
+    def note_slice(self, kind: str, thing: Object) -> None:
         """Remember an EndpointSlice."""
         self._slices[thing["metadata"]["uid"]] = {**thing, "endpoints": []} if kind == "DELETED" else thing
 
@@ -46,7 +49,7 @@ class Observer:
         """Look twice a second, for ever. This sends no request."""
         ready: set[str] = set()
         while True:
-            endpoints: dict[str, list[Thing]] = {}
+            endpoints: dict[str, list[Object]] = {}
             for each in [*self._slices.values()]:
                 service = f"{each['metadata']['namespace']}/{each['metadata']['labels']['kubernetes.io/service-name']}"
                 endpoints.setdefault(service, []).extend(each["endpoints"] or ())
@@ -58,7 +61,7 @@ class Observer:
             self.missed_heartbeats |= {name for name in before - ready if self.kubelets.machines[name] == "on"}
             time.sleep(0.5)
 
-    def _answer(self, endpoints: list[Thing]) -> str:
+    def _answer(self, endpoints: list[Object]) -> str:
         """Like kube-proxy, use endpoints that are terminating only if none is ready."""
         used = [each for each in endpoints if each["conditions"].get("ready")]
         used = used or [each for each in endpoints if each["conditions"].get("serving")]
@@ -67,7 +70,7 @@ class Observer:
         return "down" if not any(listening) else "ok" if all(listening) else "some"
 
 
-def plan(nodes: list[Thing]) -> Iterator[tuple[str, list[str], bool]]:
+def plan(nodes: list[Object]) -> Iterator[tuple[str, list[str], bool]]:
     """Each event, the workers that it strikes, and whether a rollout comes first. The longest come first."""
     zone_of = {node["metadata"]["name"]: node["metadata"]["labels"][ZONE] for node in nodes}
     zones = [[worker for worker in zone_of if zone_of[worker] == zone] for zone in dict.fromkeys(zone_of.values())]
@@ -79,20 +82,20 @@ def plan(nodes: list[Thing]) -> Iterator[tuple[str, list[str], bool]]:
     yield "bad-release", [], False
 
 
-def play(control_plane: ControlPlane, nodes: list[Thing], manifests: list[Thing]) -> Thing:
+def play(control_plane: ControlPlane, nodes: list[Object], manifests: list[Object]) -> Object:
     """Play every strike on a copy of its own, all at the same time. An interrupt keeps those that are over."""
     kubelets = Kubelets(control_plane.new_session, control_plane.server)
     observer = Observer(kubelets)
     slices = (control_plane.new_session(), control_plane.server, "/apis/discovery.k8s.io/v1/endpointslices")
     for job in (kubelets.run, observer.run, lambda: watch(*slices, observer.note_slice)):
         threading.Thread(target=job, daemon=True).start()
-    for each in [each for each in manifests if "namespace" not in each["metadata"]]:
-        control_plane.session.post(control_plane.server + path_of(each), json=each, timeout=90).raise_for_status()
-    strikes, threads = [], []
+    client, strikes, threads = Client(control_plane), [], []
     with suppress(KeyboardInterrupt):
-        for number, planned in enumerate(plan(nodes)):
-            strikes.append(Strike(f"c{number}", *planned, kubelets, control_plane.new_session()))
-            strikes[-1].deploy(nodes, [each for each in manifests if "namespace" in each["metadata"]])
+        for number, (event, workers, after_rollout) in enumerate(plan(nodes)):
+            copy = Installation(client, f"c{number}")
+            copy.add_workers(nodes)
+            copy.apply(*manifests)
+            strikes.append(Strike(copy, event, [*map(copy.worker, workers)], after_rollout, kubelets))
             threads.append(threading.Thread(target=strikes[-1].play, daemon=True))
             threads[-1].start()
             time.sleep(SECONDS_APART)
@@ -100,7 +103,13 @@ def play(control_plane: ControlPlane, nodes: list[Thing], manifests: list[Thing]
             thread.join()
     void = {name.partition(".")[0] for name in [*observer.missed_heartbeats]}
     runs = [
-        {**phase, "copy": each.name, "workers": each.workers, "after_rollout": number > 0, "void": each.name in void}
+        {
+            **phase,
+            "copy": each.copy.name,
+            "workers": each.workers,
+            "after_rollout": number > 0,
+            "void": each.copy.name in void,
+        }
         for each in strikes
         for number, phase in enumerate(each.phases)
     ]
