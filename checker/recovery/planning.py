@@ -67,11 +67,12 @@ from clusterproof.checker.recovery.spared_nodes import input_limits
 from clusterproof.checker.results.stop_reason import INTERRUPTED, StopReason, seconds_bound
 from clusterproof.deadlines import Overdue, stop_if_overdue
 from clusterproof.groups import grouped
-from clusterproof.limits import LimitKind
+from clusterproof.limits import Effect, LimitKind
 from clusterproof.models.kubernetes.api import Topology
 from clusterproof.models.kubernetes.api.manifests import is_workload
 from clusterproof.models.kubernetes.api.refs import Ref
 from clusterproof.models.kubernetes.check_scope import Scope
+from clusterproof.models.kubernetes.explain.limits import ObjectLimit
 from clusterproof.models.kubernetes.manifests import ManifestError
 from clusterproof.models.kubernetes.manifests.limits import MAX_NODES
 from clusterproof.models.kubernetes.model import constants_of
@@ -80,6 +81,7 @@ from clusterproof.models.kubernetes.one_way_needs import OneWayNeed, Wait
 from clusterproof.models.kubernetes.setup.initial.groups import Group
 from clusterproof.models.kubernetes.state.scope import ClusterScope
 from clusterproof.properties.excuses import needed_workloads
+from clusterproof.properties.nodes import drain_is_not_blocked
 from clusterproof.suggested_changes import SuggestedChange
 from clusterproof.system import Bounds
 from clusterproof.wording import dashed, listed
@@ -141,6 +143,7 @@ def _planned_subject(
     plan, cluster, groups = _whole_plan(empty, questions)
     account = (*owner_entries(plan, inputs), *hindrance_entries(plan, inputs))
     plan = attrs.evolve(plan, contradictions=contradictions_in(plan), account=account)
+    may_be_divided = len(groups) > 1 or bool(whole.described.delaying_quotas)
     subject = attrs.evolve(
         with_together_lines(_description(cluster, request, plan), groups),
         room=None if plan.room is None else summary_of(plan.room, whole, questions, plan.counted),
@@ -155,7 +158,7 @@ def _planned_subject(
         omits_recovery=_omits_recovery(request, questions),
         is_emptied=preparation.had_workloads and not has_selected_workloads(inputs.applied[0]),
         own=whole.own,
-        shares_timers=len(groups) > 1 and _may_lack_moments(cluster.scope, plan.groups),
+        shares_timers=may_be_divided and _may_lack_moments(cluster.scope, plan.groups),
         prepare_changed=partial(_changed_subject, request, inputs, plan),
     )
     if preparation.selects_later:
@@ -271,14 +274,12 @@ def _divided(
     whole: WholeCluster, title: str, request: Request, questions: Sequence[Question]
 ) -> tuple[CheckedCluster, Sequence[Group]]:
     """The cluster in which some events may happen, and its independent groups; none if it must stay whole."""
-    with_autoscalers = attrs.evolve(request, settings={**request.settings, AUTOSCALED: BY_DEMAND})  # groups name them
-    cluster = CheckedCluster.of(whole, title, with_questions(with_autoscalers, questions))
+    cluster = _with_autoscalers(whole, title, request, questions)
     if request.group or not may_divide(request):
         return cluster, ()
     if cluster.scope.may_lose_a_zone() and request.settings.get(ROOM) != OWN:  # no search would prove their shares
         return cluster, ()
-    if request.settings.get(ROOM) == OWN:
-        cluster = _on_nodes(cluster, with_unlimited_capacity(whole.inputs.topology, cluster.inputs.applied[0]))
+    cluster = _without_counted_capacity(cluster)
     if not Additions.of(request, whole.own).is_plain:  # the guarantees of `guards.py` cover nothing more
         return cluster, cluster.groups(for_proofs=True)
     waits = [each for each in whole.facts.waits if each.can_be_proved] if request.is_on(SETTING) else []
@@ -287,6 +288,34 @@ def _divided(
     # A Service over several groups has no group that could be proved first, so its clients join them all.
     divisible = [each for each in waits if f"Service/{each.service}" in served]
     return cluster, groups if divisible == waits else _groups_without(cluster, divisible)
+
+
+def _with_autoscalers(
+    whole: WholeCluster, title: str, request: Request, questions: Sequence[Question]
+) -> CheckedCluster:
+    """The cluster to divide. Its groups name their autoscalers."""
+    request = attrs.evolve(request, settings={**request.settings, AUTOSCALED: BY_DEMAND})
+    return CheckedCluster.of(whole, title, with_questions(request, questions))
+
+
+def _without_counted_capacity(cluster: CheckedCluster) -> CheckedCluster:
+    if cluster.request.settings.get(ROOM) != OWN:
+        return cluster
+    return _on_nodes(cluster, with_unlimited_capacity(cluster.whole.inputs.topology, cluster.inputs.applied[0]))
+
+
+def independent_parts(plan: EventPlan, group: WorkloadGroup) -> list[WorkloadGroup]:
+    """The groups into which one falls under the settings of another plan; none if they may fill a node together."""
+    request = attrs.evolve(plan.request, group=group.objects)
+    cluster = _without_counted_capacity(_with_autoscalers(plan.whole, plan.title, request, group.questions))
+    found = cluster.groups(for_proofs=True)
+    if any(each.is_crowded or each.shares for each in found):
+        return []
+    parts = []
+    for each in sorted(found, key=lambda each: len(each.objects) + each.pods):
+        own = attrs.evolve(request, group=tuple(sorted(each.objects)))
+        parts.append(attrs.evolve(planned_group(plan.whole, own, group.questions, plan.room), joined_by=each.joined_by))
+    return parts
 
 
 def _groups_without(cluster: CheckedCluster, waits: Sequence[Wait]) -> Sequence[Group]:
@@ -412,7 +441,13 @@ def _has_only_harmless_jobs(group: WorkloadGroup, whole: WholeCluster) -> bool:
     if model.budgets or model.quotas or model.webhooks or model.has_needs:
         return False
     limits = whole.facts.limits(group.scope, group.workloads)
-    return not any(each.is_own for each in limits)
+    return not any(each.is_own and _needs_a_search(each) for each in limits)
+
+
+def _needs_a_search(of_job: ObjectLimit) -> bool:
+    """Without a budget, no drain waits for the start of a pod. But only a search reports a limit that voids a proof."""
+    may_block = of_job.concerns(drain_is_not_blocked) and not of_job.is_about_starts
+    return may_block or of_job.limit.kind.effect is Effect.VOIDS
 
 
 def _changed_subject(

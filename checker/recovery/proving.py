@@ -21,10 +21,12 @@ from clusterproof.checker.inputs.targets.subject import Subject
 from clusterproof.checker.interrupts import deferred_interrupts, dropped_when, was_interrupted
 from clusterproof.checker.recovery.alone import one_placement, played_alone, simulation_of
 from clusterproof.checker.recovery.cells import is_false_start, joined_cells, repeats, with_one_trace_for_each_cell
+from clusterproof.checker.recovery.delaying_quotas import divided_under_quotas
 from clusterproof.checker.recovery.event_search import EventResult, EventSearch
 from clusterproof.checker.recovery.guarantees import Guarantees
 from clusterproof.checker.recovery.guards import Guards
 from clusterproof.checker.recovery.large_searches import bounds_of_check
+from clusterproof.checker.recovery.long_searches import LongSearches
 from clusterproof.checker.recovery.plan import EventPlan, WorkloadGroup
 from clusterproof.checker.recovery.playback import Playback
 from clusterproof.checker.recovery.questions import Question
@@ -37,6 +39,7 @@ from clusterproof.checker.recovery.scenarios.beside_proofs import RunsBesideProo
 from clusterproof.checker.recovery.scenarios.written import WrittenCluster
 from clusterproof.checker.recovery.unsearched import simulated_result
 from clusterproof.checker.recovery.untraced_shortages import with_untraced_shortages
+from clusterproof.checker.recovery.usual_placement import usual_failures, with_unusual_placements
 from clusterproof.checker.reports.terminal.progress import ProgressLine
 from clusterproof.checker.results.cell import EventCell
 from clusterproof.checker.results.reductions import Reduction
@@ -79,16 +82,18 @@ def check_events(
     with deferred_interrupts() as interrupted:
         simulations = _Simulations(scheduler=scheduler, progress=progress, interrupted=interrupted)
         plan, searches = simulations.prepared(plan, subject.system.bounds)
-        has_failed = simulations.as_written(runs, searches)
-    if interrupted or (check.stop_at_first and (has_failed or any(each.refuted for each in searches))):
+        failed = simulations.as_written(runs, searches)
+    if interrupted or (check.stop_at_first and (failed or any(each.refuted for each in searches))):
         found = [each.skipped(INTERRUPTED if interrupted else FIRST_REFUTATION) for each in searches]
     else:
-        found = scheduler.run(searches, _progress_of(searches, progress), simulations.times_of(searches))
+        advising = attrs.evolve(scheduler, progress=LongSearches(searches, bounds, progress, failed).show)
+        found = advising.run(searches, _progress_of(searches, progress), simulations.times_of(searches))
         search_others = partial(_searched_quietly, scheduler, subject.system.bounds)
         found = with_drains_of_others(plan, dict(zip(searches, found, strict=True)), scheduler, search_others)
         found = [each.simulated or each for each in found]
     with deferred_interrupts():
         result = runs.after_the_searches(_joined(subject, plan, searches, found))
+        result = with_unusual_placements(subject, result, limit)
     result = with_untraced_shortages(
         plan, attrs.evolve(result, properties=(*result.properties, *simulations.without_row))
     )
@@ -153,7 +158,11 @@ class _Simulations:
             self.interrupted.append(True)
         plan = with_new_nodes(plan, self._may_go_on)
         searches = self.of(plan)
-        return plan, searches if witnesses is None else self.with_the_room(witnesses, searches, bounds)
+        if witnesses is not None:
+            searches = self.with_the_room(witnesses, searches, bounds)
+        searches = divided_under_quotas(searches)
+        self._times |= {e.group: self._times[e.group.under_quota] for e in searches if e.group.under_quota}
+        return plan, searches
 
     def _confirmed(self, plan: EventPlan, room: Room) -> Witnesses:
         """Simulate the shortages that counting has found. They come first, because the report begins with them."""
@@ -231,10 +240,10 @@ class _Simulations:
         searches = with_whole_searches(searches, self.of, prove)
         return in_every_placement(searches, prove) if self.scheduler.check.is_strict else searches
 
-    def as_written(self, runs: RunsBesideProofs, searches: Sequence[EventSearch]) -> bool:
-        """Play the scenarios of tied workloads, which a large search must not leave without time. True if one fails."""
+    def as_written(self, runs: RunsBesideProofs, searches: Sequence[EventSearch]) -> set[WorkloadGroup]:
+        """The groups that fail the scenarios of tied workloads, which a large search must not leave without time."""
         if not self._may_go_on():
-            return False
+            return set()
         unbroken = (each for each in searches if not each.refuted)
         groups = {(row, e.question.event): e.group for e in unbroken for row in e.group.rows(e.question)}
         refuted = runs.before_the_searches(groups, SIMULATED_SHARE)
@@ -242,7 +251,7 @@ class _Simulations:
             self._note(one)
             for cell in one.traces[0].cells:
                 self._times[groups[cell]].note_refutation()
-        return bool(refuted)
+        return {groups[cell] for one in refuted for cell in one.traces[0].cells}
 
     def times_of(self, searches: Sequence[EventSearch]) -> list[GroupTime]:
         """For each search, the time of its group. A simulated shortage lets it begin, too."""
@@ -315,7 +324,7 @@ def _searches_of(
                 found.append((by, one))
                 on_refuted(one)
     playback, at_any_size = Playback.of(plan, group, may_go_on), [*found]
-    for by, one, _ in playback.refuted:
+    for by, one, _ in (*playback.refuted, *usual_failures(plan, group, may_go_on)):
         known = (other for column, other in at_any_size if column is None or (by and column.column == by.column))
         if not repeats(one, known):
             at_any_size.append((by, one))
@@ -363,7 +372,7 @@ def _progress_of(searches: Sequence[EventSearch], progress: ProgressLine) -> Cal
 def _joined(
     subject: Subject, plan: EventPlan, searches: Sequence[EventSearch], found: Sequence[EventResult]
 ) -> CheckResult:
-    are_groups = plan.groups[0].objects != subject.request.group
+    are_groups = plan.groups[0].objects != subject.request.group or any(each.group.under_quota for each in searches)
     result = joined(combined_results([*_without_partial_proofs(searches, found)], are_groups=are_groups))
     if subject.shares_timers and Reduction.COMPOSITION in result.reductions and OWN_TIMERS not in result.assumptions:
         result = attrs.evolve(result, assumptions=(*result.assumptions, OWN_TIMERS))

@@ -35,7 +35,7 @@ from clusterproof.checker.inputs.clusters.parameters import SIZES
 from clusterproof.checker.inputs.clusters.placement import Placement
 from clusterproof.checker.inputs.clusters.present.record import Present
 from clusterproof.checker.inputs.clusters.presets import with_check_preset, with_enough_workers, with_events_preset
-from clusterproof.checker.inputs.clusters.quotas_in_events import with_quotas_for_events
+from clusterproof.checker.inputs.clusters.quotas_in_events import with_quotas_for_events, without_delaying_quotas
 from clusterproof.checker.inputs.clusters.running_cluster import running_cluster
 from clusterproof.checker.inputs.clusters.settings import SCHEDULERS
 from clusterproof.checker.inputs.clusters.user_actions import Names
@@ -44,6 +44,7 @@ from clusterproof.checker.inputs.targets.errors import UsageError, unknown
 from clusterproof.checker.inputs.targets.object_names import objects_called
 from clusterproof.checker.inputs.targets.release import Release
 from clusterproof.checker.inputs.targets.request import (
+    DELAYING_QUOTAS,
     NEW_NODES,
     OWN,
     OWN_NODES,
@@ -220,6 +221,9 @@ class WholeCluster:
         """The objects and the nodes of the group that a request names. Raises UsageError for an unknown object."""
         if missing := set(request.group) - self.names:
             raise unknown("object", min(missing), sorted(self.names))
+        if DELAYING_QUOTAS in request.settings:
+            others = {key: value for key, value in request.settings.items() if key != DELAYING_QUOTAS}
+            return without_delaying_quotas(self.inputs_for(attrs.evolve(request, settings=others)))
         of_nodes = self._has_own_nodes(request), *map(request.settings.get, (SPARE_WORKERS, OWN_NODES, ROOM, PLACEMENT))
         key = request.group, fixed_size(request), of_nodes, request.settings.get(NEW_NODES), loses_a_zone(request)
         if key not in self._parts:
@@ -236,7 +240,9 @@ class WholeCluster:
         )
         if request.choice(ROOM, SHARED, OWN) == OWN:
             inputs = _with_new_nodes(self.inputs_for(plain).restricted(request.group or self.names), request)
-            topology = own_nodes(inputs.topology, inputs.applied[0], self.dumped, keeps_all=_keeps_all_nodes(request))
+            topology = own_nodes(
+                inputs.topology, inputs.applied[0], self.dumped, request.release, keeps_all=_keeps_all_nodes(request)
+            )
             if loses_a_zone(request):
                 topology = with_labels_of(inputs.topology, topology)
             return attrs.evolve(inputs, topology=topology, assumed=(*inputs.assumed, COUNTED_ROOM))
@@ -260,7 +266,7 @@ class WholeCluster:
         inputs = _at_size(self._around(request).restricted(request.group), request)
         if _keeps_all_nodes(request):
             return inputs
-        return attrs.evolve(inputs, topology=few_of_each_kind(inputs.topology, inputs.applied[0]))
+        return attrs.evolve(inputs, topology=few_of_each_kind(inputs.topology, inputs.applied[0], request.release))
 
     def _around(self, request: Request) -> Inputs:
         """All objects as they are written, on nodes that also suffice for the size of a group."""
