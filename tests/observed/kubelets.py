@@ -8,16 +8,14 @@ does not reach the API server. On a Pod, `played/listens: never` keeps its conta
 
 from __future__ import annotations
 
-import copy
 import heapq
 import itertools
-import multiprocessing
 import queue
 import threading
 import time
-from collections.abc import Callable, Iterator
+from collections.abc import Callable
 from concurrent.futures import ThreadPoolExecutor
-from contextlib import contextmanager, suppress
+from contextlib import suppress
 from datetime import UTC, datetime, timedelta
 from typing import Any
 
@@ -45,7 +43,8 @@ def now(*, micro: bool = False, ago: int = 0) -> str:
     return moment.strftime("%Y-%m-%dT%H:%M:%S.%fZ" if micro else "%Y-%m-%dT%H:%M:%SZ")
 
 
-def _played(thing: dict[str, Any], key: str, default: str = "") -> str:
+def played(thing: dict[str, Any], key: str, default: str = "") -> str:
+    """Return an annotation that says how to play a node or a pod."""
     return (thing["metadata"].get("annotations") or {}).get(f"played/{key}", default)
 
 
@@ -76,6 +75,7 @@ class Kubelets:
 
     new_session: Callable[[], requests.Session]
     server: str
+    listens_after: float = LISTENS_AFTER
     nodes: dict[str, dict[str, Any]] = Factory(dict)
     machines: dict[str, str] = Factory(dict)
     """`on`, `off` or `cut`."""
@@ -110,7 +110,7 @@ class Kubelets:
         """Send a request without waiting for the answer; those about one pod or node arrive in order."""
         thing = path.removesuffix("/status")
         sender, session = self._senders[hash(thing) % len(self._senders)]
-        sender.submit(session.request, method, f"{self.server}{path}", json=body, headers=headers, timeout=10)
+        sender.submit(session.request, method, f"{self.server}{path}", json=body, headers=headers, timeout=120)
 
     # ---------------------------------------------------------------- machines
     def _node(self, kind: str, node: dict[str, Any]) -> None:
@@ -120,7 +120,7 @@ class Kubelets:
             return
         first = name not in self.nodes
         self.nodes[name] = node
-        before, machine = self.machines.get(name, "off"), _played(node, "machine", "on")
+        before, machine = self.machines.get(name, "off"), played(node, "machine", "on")
         if machine != before:
             self.machines[name] = machine
             for containers in [c for c in self.pods.values() if c.seen["spec"].get("nodeName") == name]:
@@ -199,7 +199,7 @@ class Kubelets:
             if containers is None:
                 number = next(self._addresses)
                 address = f"10.1.{number // 250}.{number % 250 + 1}"
-                containers = self.pods[uid] = Containers(pod, crash=_played(pod, "crash"), address=address)
+                containers = self.pods[uid] = Containers(pod, crash=played(pod, "crash"), address=address)
             containers.seen = pod
             if self.machines.get(pod["spec"]["nodeName"]) == "on":
                 self._look(containers)
@@ -220,12 +220,12 @@ class Kubelets:
         elif not containers.running and not containers.since:
             containers.since = now()
             self._timer(containers, START_SECONDS, self._initialise)
-        elif containers.ready and (seconds := _played(pod, "unready-seconds")):
+        elif containers.ready and (seconds := played(pod, "unready-seconds")):
             containers.life += 1
             containers.ready, containers.since = False, now(ago=int(seconds))
             self._report(containers, backdated=containers.since)
-        elif _played(pod, "crash") != containers.crash:
-            containers.crash = _played(pod, "crash")
+        elif played(pod, "crash") != containers.crash:
+            containers.crash = played(pod, "crash")
             containers.restarts += 1
             containers.life += 1
             self._started(containers)
@@ -240,7 +240,7 @@ class Kubelets:
         self._later(seconds, still)
 
     def _initialise(self, containers: Containers) -> None:
-        app = _played(containers.seen, "waits-for")
+        app = played(containers.seen, "waits-for")
         if app and not self._answers(containers.seen["metadata"]["namespace"], app):
             self._timer(containers, START_SECONDS, self._initialise)
         else:
@@ -255,8 +255,8 @@ class Kubelets:
         probes = any(each.get("readinessProbe") or each.get("startupProbe") for each in pod["spec"]["containers"])
         containers.listens, containers.ready = False, not probes
         self._report(containers)
-        if _played(pod, "listens") != "never":
-            self._timer(containers, LISTENS_AFTER, self._listens)
+        if played(pod, "listens") != "never":
+            self._timer(containers, self.listens_after, self._listens)
 
     def _listens(self, containers: Containers) -> None:
         containers.listens = containers.running
@@ -297,19 +297,3 @@ class Kubelets:
         }  # fmt: skip
         path = f"/api/v1/namespaces/{pod['metadata']['namespace']}/pods/{pod['metadata']['name']}/status"
         self._send("PATCH", path, {"metadata": {"uid": pod["metadata"]["uid"]}, "status": status}, STRATEGIC)
-
-
-def _play(session: requests.Session, server: str) -> None:
-    Kubelets(lambda: copy.deepcopy(session), server).run()
-
-
-@contextmanager
-def played_kubelets(session: requests.Session, server: str) -> Iterator[None]:
-    """Play the kubelets for a while. They get a process of their own, because their threads never end."""
-    process = multiprocessing.get_context("spawn").Process(target=_play, args=(session, server), daemon=True)
-    process.start()
-    try:
-        yield
-    finally:
-        process.kill()
-        process.join()
