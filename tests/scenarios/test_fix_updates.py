@@ -14,6 +14,7 @@ from support.kubernetes.builder import (
     budget,
     default_class,
     disk,
+    mounts,
     node,
     ports,
     prefers,
@@ -164,3 +165,20 @@ def test_an_own_rule_hides_no_other(pod: Any) -> None:
     data = run_on(CHECK, workload(pod=apart("db")), workload("db", kind="StatefulSet", pod=pod)).data
 
     assert ("other pods" in data["findings"][0]["change"]) is bool(pod)
+
+
+@pytest.mark.parametrize(("pods", "expected"), [(2, [("error", "pod-refused")]), (3, [])])
+def test_a_quota_is_blamed_for_the_surge_pod_of_a_daemon_set(pods, expected):
+    """No node lacks its pod, but the rollout wants a second one."""
+    surging = workload(kind="DaemonSet", updateStrategy={"rollingUpdate": {"maxSurge": 1, "maxUnavailable": 0}})
+
+    assert run_on("check --event=rollout --workers=2", surging, quota({"pods": pods})).diagnostics == expected
+
+
+@pytest.mark.parametrize(("pod", "adds_nodes"), [(mounts("data"), False), ({}, True)])
+def test_no_node_is_added_for_a_pod_whose_disk_is_in_use(pod, adds_nodes):
+    """The new pod lacks CPU, but on a further node it could not attach the disk of the old one."""
+    web = workload("web", requests(cpu="3"), pod=pod)
+    fix = only_fix("check --try-fixes=on --event=rollout", web, disk(), dumps.node("n1"))
+
+    assert (fix["effect"], bool(fix["nodes"])) == ("proved", adds_nodes)

@@ -11,7 +11,7 @@ from clusterproof.models.kubernetes.components import (
     statefulset_controller,
 )
 from clusterproof.models.kubernetes.state import Cluster
-from clusterproof.models.kubernetes.state.names import OwnerId, PodId
+from clusterproof.models.kubernetes.state.names import DaemonSetId, NodeId, OwnerId, PodId
 from clusterproof.models.kubernetes.state.pods import is_active
 
 
@@ -27,6 +27,19 @@ def owners_lacking_pods(c: Cluster) -> Iterator[tuple[str, OwnerId, tuple[PodId,
         for n in daemonset_controller.desired_nodes(c, d):
             if not daemonset_controller.pods_on(c, d, n):
                 yield f"DaemonSet/{d}", daemon_set.template, c.scope.daemon_sets[d].pods[n], 1
+        if surging := _next_to_surge(c, d):
+            yield f"DaemonSet/{d}", daemon_set.template, c.scope.daemon_sets[d].pods[surging], 1
     for j, job in c.jobs.items():
         if not job.finished and not any(is_active(pod) for _, pod in job_controller.pods_of(c, j)):
             yield j, j, c.scope.jobs[j].pods, 1
+
+
+def _next_to_surge(c: Cluster, d: DaemonSetId) -> NodeId | None:
+    """A node on which a rolling update wants a second pod, while every node has exactly one."""
+    is_rolling = daemonset_controller.manifest_of(c, d).strategy == "RollingUpdate"
+    if not (is_rolling and daemonset_controller.allowance(c, d)[0]):
+        return None
+    pods = {n: daemonset_controller.pods_on(c, d, n) for n in daemonset_controller.desired_nodes(c, d)}
+    if any(len(each) != 1 for each in pods.values()):
+        return None
+    return next((n for n, ((_, pod),) in pods.items() if pod.owner != c.daemon_sets[d].template), None)

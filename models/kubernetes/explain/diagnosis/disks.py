@@ -31,6 +31,12 @@ def before_other_storage(c: Cluster, targets: Targets, p: PodId, others: tuple[s
     return tuple(map(workload.change, (best, *alternatives)))
 
 
+def is_attached_elsewhere(c: Cluster, p: PodId) -> bool:
+    """Whether another pod holds a disk of a pod without a node, and only one node at a time can attach that disk."""
+    nodes = ((each, c.claims[each].attached) for each in c.scope.claims_of(p, c.pods[p].owner))
+    return any(n is not None and volumes.is_used_on(c, claim, n) for claim, n in nodes)
+
+
 def _with_the_same_storage(c: Cluster, target: Target | None, p: PodId) -> Iterator[SuggestedChange]:
     pod = c.pods[p]
     spec, usable = c.scope.template(p, pod.owner).spec, volumes.usable_nodes(c, p, pod)

@@ -27,7 +27,7 @@ from clusterproof.models.kubernetes.explain.catalogue.more_nodes import add_node
 from clusterproof.models.kubernetes.explain.catalogue.refusals import TO_RECREATE
 from clusterproof.models.kubernetes.explain.catalogue.target import Targets, no_targets
 from clusterproof.models.kubernetes.explain.diagnosis import codes
-from clusterproof.models.kubernetes.explain.diagnosis.disks import before_other_storage
+from clusterproof.models.kubernetes.explain.diagnosis.disks import before_other_storage, is_attached_elsewhere
 from clusterproof.models.kubernetes.explain.diagnosis.placement import PLACEMENT_FIXES, PlacementFix
 from clusterproof.models.kubernetes.explain.diagnosis.rollouts import stopping_first
 from clusterproof.models.kubernetes.explain.diagnosis.room import LackOfRoom, pods_without_room
@@ -81,6 +81,8 @@ def pods_without_node(c: Cluster, targets: Targets = no_targets) -> Iterator[Dia
             fix = stopping_first(c, targets, workload)
             if workload and fix and _fits_instead(incoming, there, workload.selector):
                 changes = _for_a_surge(workload, fix, changes, needs_nodes=bool(lack and lack.more))
+                if lack and is_attached_elsewhere(c, p):  # the pod could not start on a further node
+                    changes = (workload.change(advice(fix)),)
             groups.setdefault((refusals_text(incoming.spec, reasons), changes, _code(reasons)), []).append(p)
     for (error, changes, code), pods in groups.items():
         happened = with_full_stop(f"{pods_as_subject(c, pods)} cannot be scheduled: {error}")
