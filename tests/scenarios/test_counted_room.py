@@ -158,7 +158,7 @@ def test_a_wrong_placement_says_what_to_write(capsys: pytest.CaptureFixture[str]
     assert main(["check", "-f", "app.yaml", "--event=upgrade", "--set=placement=dump"]) == 2
     assert "only a trace names one; leave it out" in capsys.readouterr().err
     assert main(["check", "-f", "app.yaml", "--set=placement=web"]) == 2
-    assert "'web' names no node; write dump, or a workload with its nodes" in capsys.readouterr().err
+    assert "'web' names no node; write dump, usual, or a workload with its nodes" in capsys.readouterr().err
 
 
 def test_a_group_alone_keeps_the_sizes_of_the_nodes() -> None:
