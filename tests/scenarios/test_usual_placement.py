@@ -146,7 +146,7 @@ def test_each_advice_mends_the_drain(pod, zones):
 
 
 def test_keeping_apart_is_no_fix_for_disks_that_share_a_worker():
-    """Its update hangs on the pods of the dump. The blocked drain and the missing pod stay one error."""
+    """Its update hangs on the pods of the dump, and the blocked drain and the missing pod stay one error."""
     pods = [dumps.pod(f"db-{number}", node, owner="StatefulSet") for number, node in enumerate(("n1", "n1", "n2"))]
     ran = run_on("check --event upgrade --try-fixes on", *database(3), *pods, *workers("abc"))
 
