@@ -11,7 +11,7 @@ from attrs import Factory
 
 from clusterproof.checker import work_clock
 from clusterproof.checker.answering.checking import check_subject
-from clusterproof.checker.answering.updating import Updates
+from clusterproof.checker.answering.updating import WAS_INTERRUPTED, Updates
 from clusterproof.checker.check.complete import with_audit
 from clusterproof.checker.inputs.targets.subject import Subject
 from clusterproof.checker.interrupts import immediate_interrupts, was_interrupted
@@ -98,7 +98,7 @@ class Trials:
         """The reason why no further check may run; empty if one may."""
         stops = {stop for each in (self.first, *self.results.values()) for stop in _stops(each)}
         if self.is_interrupted or StoppedBy.USER in stops:
-            return "the check was interrupted"
+            return WAS_INTERRUPTED
         if self.subject.elsewhere:
             return "this run is only a part of the check"
         if StoppedBy.MEMORY in stops or (StoppedBy.SECONDS in stops and not self._has_much_time()):

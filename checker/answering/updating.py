@@ -15,7 +15,7 @@ from clusterproof.data_classes import define
 from clusterproof.deadlines import Overdue
 from clusterproof.suggested_changes import SuggestedChange
 
-_INTERRUPTED = "the check was interrupted"
+WAS_INTERRUPTED = "the check was interrupted"
 
 
 @define(eq=False)
@@ -44,12 +44,12 @@ class Updates:
         from clusterproof.checker.answering.update_trials import tried_update  # loads the drill
 
         if was_interrupted():
-            raise NotTried(_INTERRUPTED)
+            raise NotTried(WAS_INTERRUPTED)
         try:
             with dropped_when(lambda: work_clock.now() > self.until):
                 return tried_update(self.subject, self.earlier or self.subject, changes, names)
         except KeyboardInterrupt:
-            raise NotTried(_INTERRUPTED) from None
+            raise NotTried(WAS_INTERRUPTED) from None
         except Overdue:
             return TriedUpdate(changes=changes, unknown="no time was left")
         except NotTried as why:

@@ -19,6 +19,8 @@ from clusterproof.checker.recovery.additions import Additions
 from clusterproof.checker.recovery.capacity.losses import CountedEvent
 from clusterproof.checker.recovery.deferred import Deferred
 from clusterproof.checker.recovery.questions import Question, with_questions
+from clusterproof.checker.recovery.room.counting import load_of
+from clusterproof.checker.recovery.room.load import Load
 from clusterproof.checker.recovery.room.settling import Room
 from clusterproof.checker.recovery.simplifications import Simplification
 from clusterproof.checker.results.account import Entry
@@ -274,6 +276,10 @@ class EventPlan:
         """Whether scores say where the pods of a group begin. On assumed nodes, they say nothing about the user's."""
         is_given = self.additions.other_start or PLACEMENT in self.request_for(group, group.questions).settings
         return self.has_described_nodes and not is_given
+
+    def load(self) -> Load:
+        """The pods of all groups on their nodes. Without a `room`, each call reads them anew."""
+        return load_of(self.whole, self.request) if self.room is None else self.room.load
 
     def judged_for_room(self, question: Question) -> set[str]:
         """The workloads whose lack of room during an event fails the run."""

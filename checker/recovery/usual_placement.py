@@ -18,7 +18,6 @@ from clusterproof.checker.interrupts import dropped_when, was_interrupted
 from clusterproof.checker.recovery.alone import moves_on_each_worker
 from clusterproof.checker.recovery.plan import EventPlan, WorkloadGroup
 from clusterproof.checker.recovery.questions import Question
-from clusterproof.checker.recovery.room.counting import load_of
 from clusterproof.checker.recovery.scenarios.written import WrittenCluster, WrittenGroup
 from clusterproof.checker.recovery.variants import MAX_STEPS, Failure, deployed, played, within_the_allowance
 from clusterproof.checker.results.cell import CellKey
@@ -112,7 +111,7 @@ class _Comparison:
 
 def _has_all_that_scores_read(plan: EventPlan, group: WorkloadGroup) -> bool:
     """Whether neither another scheduler nor the pods outside a group may lead to another placement."""
-    load = plan.room.load if plan.room else load_of(plan.whole, plan.request)
+    load = plan.load()
     names = {each.name for each in pod_pools(group.constants)}
     own = [each for each in load.pods.values() if each.name in names]
     others = [each for each in load.pods.values() if each.name not in names]

@@ -8,7 +8,6 @@ from functools import cached_property
 from clusterproof.checker.inputs.clusters.parameters import SIZES
 from clusterproof.checker.recovery.plan import EventPlan, WorkloadGroup
 from clusterproof.checker.recovery.room.bound import may_need_its_node
-from clusterproof.checker.recovery.room.counting import load_of
 from clusterproof.checker.recovery.room.load import Load
 from clusterproof.data_classes import frozen
 from clusterproof.models.kubernetes.one_way_needs import guards_deletions
@@ -62,7 +61,7 @@ class SharedDrains:
 
     @cached_property
     def _load(self) -> Load:
-        return load_of(self.plan.whole, self.plan.request) if self.plan.room is None else self.plan.room.load
+        return self.plan.load()
 
 
 def lacks_room(group: WorkloadGroup) -> bool:

@@ -8,7 +8,7 @@ from functools import partial
 from typing import Any
 
 from clusterproof import System
-from clusterproof.checker.search.cluster_simulator.placements import KeepGoing, distinct, step_limit
+from clusterproof.checker.search.cluster_simulator.placements import KeepGoing, actions_of, distinct, step_limit
 from clusterproof.checker.search.simulator import LimitError, Simulator
 from clusterproof.checker.search.simulator.records import Picks
 from clusterproof.groups import grouped
@@ -76,8 +76,7 @@ def given_placement(
 
 def without_scheduler(fault_free: System[Cluster]) -> Simulator[Cluster]:
     """A simulator of a deployment, in which the caller takes the steps of the scheduler."""
-    actions = [action for component in fault_free.components for action in component.actions]
-    sim = Simulator(fault_free, eager=actions, by_hand=_BY_HAND, constants=["scope"])
+    sim = Simulator(fault_free, eager=actions_of(fault_free), by_hand=_BY_HAND, constants=["scope"])
     sim.max_steps = step_limit(fault_free.initial_states[0])
     return sim
 

@@ -80,9 +80,11 @@ def pods_without_node(c: Cluster, targets: Targets = no_targets) -> Iterator[Dia
                 changes = _for_room(workload, lack, changes)
             fix = stopping_first(c, targets, workload)
             if workload and fix and _fits_instead(incoming, there, workload.selector):
-                changes = _for_a_surge(workload, fix, changes, needs_nodes=bool(lack and lack.more))
-                if lack and is_attached_elsewhere(c, p):  # the pod could not start on a further node
+                # A further node would have both pods of a DaemonSet again, and could not attach a disk in use.
+                if isinstance(workload.manifest, DaemonSet) or (lack and is_attached_elsewhere(c, p)):
                     changes = (workload.change(advice(fix)),)
+                else:
+                    changes = _for_a_surge(workload, fix, changes, needs_nodes=bool(lack and lack.more))
             groups.setdefault((refusals_text(incoming.spec, reasons), changes, _code(reasons)), []).append(p)
     for (error, changes, code), pods in groups.items():
         happened = with_full_stop(f"{pods_as_subject(c, pods)} cannot be scheduled: {error}")
@@ -132,8 +134,6 @@ def _uncordon(nodes: Sequence[str]) -> list[str]:
 def _for_a_surge(workload: PodOwner, stop_first: Fix, others: tuple[str, ...], *, needs_nodes: bool) -> tuple[str, ...]:
     """The changes for a new pod that would fit in the place of an old one. others: those of its spec."""
     stopping = advice(stop_first)
-    if isinstance(workload.manifest, DaemonSet):  # each further node would have the same two pods
-        return (workload.change(stopping),)
     if not stop_first.costs_an_outage:
         return workload.change(stopping), ADD_NODES
     if needs_nodes:  # one node spares all workloads of the pool their outages
