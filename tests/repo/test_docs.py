@@ -30,6 +30,7 @@ import attrs
 import pytest
 from attrs import frozen
 from support.harness.checkout import FOLDERS, Checkout, copy_package
+from support.harness.commands import run_command
 
 import clusterproof
 from clusterproof.models.kubernetes.components.user_commands import USER_COMMANDS
@@ -250,10 +251,19 @@ def test_pages_do_what_they_say(checkout: Checkout, reader: Reader, page: str) -
         pytest.skip("needs helm on the PATH")
     if page.startswith(EXAMPLES):
         reader.copy((checkout.root / page).parent)
-    elif page == "README.md":  # its reader is in a checkout
-        shutil.copytree(checkout.root / EXAMPLES, reader.directory / EXAMPLES)
 
     assert reader.follow(checkout.root / page) == []
+
+
+@pytest.mark.slow
+def test_the_specification_of_the_readme_is_proved_after_its_fix(checkout: Checkout, tmp_path: Path) -> None:
+    """README's specification passes without the line that README says to delete."""
+    readme = (checkout.root / "README.md").read_text(encoding="utf-8")
+    [flawed] = [block.body for block in blocks(readme) if block.option("file") == "bank.py"]
+    [line] = re.findall(r"Delete `(.+?)`", readme)
+    (tmp_path / "bank.py").write_text(flawed.replace(line, ""), encoding="utf-8")
+
+    assert run_command("check", f"{tmp_path}/bank.py:system").code == 0
 
 
 def test_every_example_is_run(checkout: Checkout) -> None:

@@ -8,6 +8,7 @@ from pathlib import Path
 
 import pytest
 from support.harness.checkout import Checkout
+from support.harness.commands import run_command
 
 from clusterproof.checker.cli.help_texts import DESCRIPTION
 
@@ -45,10 +46,20 @@ def test_readme_has_the_two_commands(checkout: Checkout) -> None:
 
     assert {mark: len(lines) for mark, lines in commands.items()} == {"try": 1, "test": 1}
     assert commands["try"][0].startswith("python3 -m venv .venv && ")
-    assert commands["try"][0].endswith(
-        "clusterproof check -f docs/examples/rollout/edge.yaml --event all || test $? = 1)"
-    )
+    assert " install --quiet . pytest && " in commands["try"][0]
     assert " .venv/bin/python -m pytest" in commands["test"][0]
+
+
+@pytest.mark.slow
+def test_the_first_command_proves_both_invariants(checkout: Checkout) -> None:
+    """README's first command ends in a check that exits with 0, and proves the two properties that README names."""
+    command = FENCE.search((checkout.root / "README.md").read_text())["body"]
+
+    ran = run_command(*command.partition("/clusterproof ")[2].split(), "--json=-")
+
+    assert ran.code == 0
+    proved = {each["name"] for each in ran.data["properties"] if each["verdict"] == "PROVED"}
+    assert {"replicas-converge", "running-workloads-survive-control-plane-loss"} <= proved
 
 
 def test_readme_and_help_say_what_this_is(checkout: Checkout) -> None:
