@@ -32,11 +32,8 @@ REPORT_CODES = "\n".join(f"- `{code}`: {text}" for code, text in CODES_OF_REPORT
 HEAD = f"""\
 # Diagnostics
 
-Each diagnostic of a [drill](drill.md) has a code. Its entry here ends with a typical message.
-`clusterproof drill --explain CODE` prints the entry with the manifests that cause this message,
-unless a Service or workload has that name.
-The findings of `check` and `explore` have [the same codes](#codes-in-check-and-explore),
-and these commands take `--explain`, too.
+Each diagnostic of a [drill](drill.md) has a code, and `check` and `explore` use the same codes.
+`--explain CODE` prints the entry with an example, unless a drill has a Service or workload of that name.
 `tests/repo/test_diagnostics_reference.py` makes this page from the code, and drills every example.
 
 `--accept "web: tiny-limit"` or `--accept tiny-limit` silences a rule, which is any code from [Errors](#errors) on.
@@ -47,7 +44,7 @@ The codes of [what a drill assumes and does not check](drill-assumptions.md) hav
 ## Codes in check and explore
 
 Each finding about a cluster has the code that a drill gives its cause, such as `multi-attach`, with or without events.
-The report shows it in brackets. JSON has `codes`, SARIF `properties.codes`, and JUnit the line `Code:`.
+JSON has `codes`, SARIF `properties.codes`, and JUnit the line `Code:`.
 
 A finding has several codes if several things hold its pods up.
 The codes can differ where a drill names why all pods went down, and a check why they do not come back.
@@ -115,6 +112,8 @@ SECTIONS_OF_ASSUMPTIONS = {
     Severity.ASSUMPTION: ("Assumptions", "The answers rely on these. `-v` shows them."),
     Severity.UNCHECKED: ("Not checked", "The drill says nothing about these."),
 }
+WITHOUT_MESSAGE = {None, *SECTIONS_OF_ASSUMPTIONS}
+"""The messages of these severities mostly repeat their entries, so only `--explain` shows them."""
 PAGES = {"diagnostics.md": (HEAD, SECTIONS), "drill-assumptions.md": (HEAD_OF_ASSUMPTIONS, SECTIONS_OF_ASSUMPTIONS)}
 
 
@@ -197,8 +196,9 @@ def test_page(name, checkout, request):
     for severity, (heading, introduction) in sections.items():
         parts.append(f"## {heading}\n\n{introduction}\n")
         for entry in (each for each in current if each.severity is severity):
-            message = fill(entry.message, 96, break_on_hyphens=False)
-            parts.append(f"### {entry.code}\n\n**{entry.summary}.** {entry.explanation}\n\n```text\n{message}\n```\n")
+            parts.append(f"### {entry.code}\n\n**{entry.summary}.** {entry.explanation}\n")
+            if severity not in WITHOUT_MESSAGE:
+                parts.append(f"```text\n{fill(entry.message, 96, break_on_hyphens=False)}\n```\n")
     page = checkout.root / "docs" / name
     if request.config.getoption("--rewrite-snapshots"):
         page.write_text("\n".join(parts), encoding="utf-8")

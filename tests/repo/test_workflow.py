@@ -74,13 +74,13 @@ def test_the_page_has_them_all(checkout: Checkout) -> None:
 
 
 def test_there_is_one_workflow(checkout: Checkout, tmp_path: Path) -> None:
-    """The manual and `init --workflow` have the same text."""
+    """The manual quotes the workflow that `init --workflow` writes."""
     text = (checkout.root / WORKFLOWS[0]).read_text()
     (tmp_path / "clusterproof.yaml").write_text("sources: [k8s]")
     main(["init", str(tmp_path), "--workflow"])
 
     assert (tmp_path / ".github/workflows/clusterproof.yml").read_text() == text
-    assert f"\n{text}```" in (checkout.root / "docs/ci.md").read_text()
+    assert (checkout.root / "docs/ci.md").read_text().split("```")[1].removeprefix("text") in text
 
 
 def test_commands_exist(checkout: Checkout) -> None:
