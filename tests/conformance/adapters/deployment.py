@@ -16,9 +16,6 @@ from clusterproof.models.kubernetes.decisions.deployment_progress import Conditi
 
 from .conversion import Adapter, Expect, Given, seconds
 
-FIXTURE_DESIRED, FIXTURE_MAXIMUM = 10, 20
-"""The arguments that TestReplicasAnnotationsNeedUpdate uses in every row."""
-
 
 @frozen(kw_only=True)
 class NamedTemplate(PodTemplate):

@@ -13,11 +13,8 @@ from clusterproof import (
     Component,
     Map,
     System,
-    Whenever,
     always,
     claim,
-    eventually_always,
-    leads_to,
     require,
     state,
     step,
@@ -217,18 +214,6 @@ def nobody_pays_twice(shop: Shop) -> Claims:
     """Every job is charged once."""
     for j, job in shop.jobs.items():
         yield claim(job.charges <= 1, "a job is charged once", j)
-
-
-@eventually_always
-def the_work_is_done(shop: Shop) -> Claims:
-    """In the end every job is done and charged once."""
-    yield claim(all(job.stage is Stage.DONE and job.charges == 1 for job in shop.jobs.values()), "all is done, once")
-
-
-@leads_to
-def a_crash_is_survived(shop: Shop) -> Whenever:
-    """After a crash the worker comes back."""
-    return Whenever(given=not shop.up, then=shop.up)
 
 
 @step

@@ -49,9 +49,6 @@ class Plant:
     last: Lane | None = None
 
 
-Act = Callable[[Plant], None]
-
-
 @always
 def no_alarm(p: Plant) -> Claims:
     """The alarm is off."""

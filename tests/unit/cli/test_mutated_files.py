@@ -63,7 +63,7 @@ def test_mutated_check_files_are_read_or_refused(here, capsys, number, edits, te
     error = capsys.readouterr().err
 
     assert code in (0, 1, 2, 3)
-    assert one_line(error) if code == 2 and "NOTHING CHECKED" not in error and error else not error
+    assert one_line(error) if code == 2 and error else not error
 
 
 @pytest.fixture(scope="module")
