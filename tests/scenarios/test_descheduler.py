@@ -14,7 +14,7 @@ def test_the_picture_is_current(checkout, tmp_path: Path, monkeypatch, request):
     picture = checkout.root / "docs/pictures/descheduler.svg"
     shutil.copytree(checkout.root / "docs/examples/descheduler", tmp_path, dirs_exist_ok=True)
     monkeypatch.chdir(tmp_path)
-    main(["check", "descheduler.py:system", "--out", "found"])
+    assert main(["check", "descheduler.py:system", "--out", "found"]) == 1
     drawn = Path("found/replicas-converge-Deployment-web.svg").read_bytes()
     if request.config.getoption("--rewrite-snapshots"):
         picture.write_bytes(drawn)

@@ -347,9 +347,8 @@ def test_all_commands_work_after_init(capsys):
     """Each command reads the file that `init` has written."""
     Path("k8s").mkdir()
     Path("k8s/web.yaml").write_text(as_text(app(pod=TOLERATES_ALL)))
-    todo = [["init"], ["drill"], ["check"], ["explore"], ["check", "--event", "rollout"]]
     codes = {}
-    for words in todo:
+    for words in (["init"], ["drill"], ["check"], ["explore"], ["check", "--event", "rollout"]):
         quick = ["--try-fixes", "off", "--cores", "1"] if words[0] in ("check", "explore") else []
         codes[" ".join(words)] = main([*words, *quick, *(["--examples", "3"] if words[0] == "explore" else [])])
         assert "hello-server" not in capsys.readouterr().out

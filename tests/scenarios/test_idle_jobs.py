@@ -2,11 +2,9 @@
 
 from __future__ import annotations
 
-from pathlib import Path
-
 import pytest
-from support.harness.commands import run_command
-from support.kubernetes.builder import as_text, budget, disk, job, workload
+from support.harness.commands import run_on
+from support.kubernetes.builder import budget, disk, job, workload
 
 pytestmark = [pytest.mark.slow, pytest.mark.usefixtures("in_empty_folder")]
 
@@ -23,9 +21,7 @@ def backup(**metadata):
 
 def drained(*objects):
     """Check the drains of two workers."""
-    Path("app.yaml").write_text(as_text(*objects))
-    words = "check -f app.yaml --event upgrade --set workers=2 --try-fixes off --cores 1 --json out.json"
-    return run_command(*words.split())
+    return run_on("check --event upgrade --set workers=2", *objects)
 
 
 def test_a_doubt_about_the_start_needs_no_search():

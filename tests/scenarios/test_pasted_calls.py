@@ -45,7 +45,7 @@ from clusterproof.testing import (
     system_from,
 )
 
-pytestmark = pytest.mark.slow
+pytestmark = [pytest.mark.slow, pytest.mark.usefixtures("in_empty_folder")]
 
 QUIET = {"crash-container": 0, "stop-control-plane": 0}
 WEB = """
@@ -65,11 +65,6 @@ kind: PodDisruptionBudget
 metadata: {name: web}
 spec: {minAvailable: 1, selector: {matchLabels: {app: web}}}
 """
-
-
-@pytest.fixture(autouse=True)
-def _in_own_folder(tmp_path, monkeypatch):
-    monkeypatch.chdir(tmp_path)
 
 
 @about("Deployment/web")

@@ -9,14 +9,13 @@ import sys
 from pathlib import Path
 
 import pytest
-from support.harness.commands import run_command
+from support.harness.commands import run_command, run_on
 from support.kubernetes.builder import (
     HOSTNAME,
     READY,
     RECREATE,
     apart,
     app,
-    as_text,
     budget,
     env,
     init,
@@ -51,12 +50,9 @@ BENCHMARK = Path(__file__).resolve().parents[3] / "shared/reference/an-explorer-
 
 def result_of(words: str, *objects) -> dict:
     """Run a command, and return its JSON, with the word of each cell under `table`."""
-    Path("app.yaml").write_text(as_text(*objects))
-    name, *options = words.split()
-    ran = run_command(name, "--try-fixes=off", *options, "-f", "app.yaml", "--cores=1", "--json=out.json")
+    ran = run_on(words, *objects)
     assert ran.code in (0, 1, 3), ran.said
-    found = json.loads(Path("out.json").read_text())
-    return found | {"table": {(e["workload"].split("/")[-1], e["event"]): e["shown"] for e in found["cells"]}}
+    return ran.data | {"table": {(name.split("/")[-1], event): word for (name, event), word in ran.shown.items()}}
 
 
 def client_and_server(db: dict, web: dict = WAITS) -> list:

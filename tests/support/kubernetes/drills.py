@@ -12,37 +12,28 @@ from tempfile import TemporaryDirectory
 from typing import Any
 from unittest.mock import patch
 
-from attrs import frozen
-from support.harness.commands import run_command
+from attrs import field, frozen
+from support.harness.commands import Ran, run_command
 from support.kubernetes.builder import Object, as_text
 
 from clusterproof.checker.drill.run import DrillPlan
 
 
 @frozen
-class Drill:
+class Drill(Ran):
     """What a drill has printed and written."""
 
-    code: int
-    out: str
-    err: str
-    files: Mapping[str, str]
+    files: Mapping[str, str] = field(kw_only=True)
 
     @property
     def said(self) -> str:
-        """The screen as one line."""
-        return " ".join(self.out.split())
+        """Only the screen, because the standard error of a long drill has its progress."""
+        return self.screen
 
     @property
     def titles(self) -> list[str]:
         """The first line of each error and warning."""
         return re.findall(r"(?m)^(?:error|warning)\[.*", self.out)
-
-    @property
-    def data(self) -> Any:
-        """The JSON."""
-        assert "drill.json" in self.files, self.err
-        return json.loads(self.files["drill.json"])
 
     @property
     def page(self) -> Any:
@@ -100,7 +91,7 @@ def drill(
             Path(name).write_text(text)
         ran = run_command("drill", "-f", file, "--cores=1", "--placements=0", "--json=drill.json", *words)
         written = {path.as_posix(): path.read_text() for path in Path().rglob("*") if path.is_file()}
-    return Drill(ran.code, ran.out, ran.err, written)
+    return Drill(ran.code, ran.out, ran.err, ran.json_text, files=written)
 
 
 def drill_cells(events: str, *objects: Object | str, **more: Any) -> Drill:

@@ -82,7 +82,7 @@ def in_pool(pool: str) -> Object:
 
 def beside(app: str, key: str = HOSTNAME) -> Object:
     """Return the fields of a pod that must share a node, or another place, with a pod of an application."""
-    return {"affinity": {"podAffinity": builder.apart(app, key)["affinity"]["podAntiAffinity"]}}
+    return builder.beside(app, key)
 
 
 def priority_class(name: str, value: int) -> Object:
