@@ -22,7 +22,7 @@ from support.kubernetes.builder import (
 from clusterproof.checker.recovery.plan import EventPlan
 from clusterproof.checker.render.itf import read_trace
 
-pytestmark = pytest.mark.usefixtures("in_empty_folder")
+pytestmark = [pytest.mark.slow, pytest.mark.usefixtures("in_empty_folder")]
 
 CHECK = "check --event upgrade --bound states=500"
 ONLY_SIMULATIONS = "check --event upgrade --bound states=1"

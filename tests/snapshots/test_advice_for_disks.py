@@ -8,6 +8,7 @@ from support.kubernetes.builder import budget, disk, workload
 from support.kubernetes.dumps import NODES
 
 
+@pytest.mark.slow
 @pytest.mark.usefixtures("in_empty_folder")
 def test_other_storage_is_the_last_advice(snapshot):
     """Pods are kept apart only if each can have a node, and a further node is of no use to a local disk."""
