@@ -157,6 +157,7 @@ def test_a_named_property_is_explored_too() -> None:
     text = ran.out
     assert "service-available" in text
     assert text.count("exit code") == 1
+    assert '"headline":"FAILED' in Path("page.html").read_text(encoding="utf-8")
 
 
 @pytest.mark.slow

@@ -43,11 +43,14 @@ def overlaps_document(result: OverlapResult, answers: Sequence[Answer], command:
     )
 
 
-def with_properties(own: Document, other: Document, grade: Grade) -> Document:
-    """One page for the overlaps and for the search of the properties that the user has named."""
+def with_properties(own: Document, other: Document, grade: Grade, first_line: str) -> Document:
+    """One page for the overlaps and for the search of the properties that the user has named.
+
+    first_line: that of this search, if it fails the run.
+    """
     return attrs.evolve(
         own,
-        headline=f"{own.headline} {other.subtitle}",
+        headline=" ".join(filter(None, (first_line, own.headline, other.subtitle))),
         grade=grade,
         table=attrs.evolve(own.table, rows=own.table.rows + other.table.rows),
         cards=own.cards + other.cards,

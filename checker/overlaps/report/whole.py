@@ -92,6 +92,7 @@ def joined_reports(own: Report, other: Report) -> Report:
     first, *inner, _ = other.text.splitlines()  # these two lines conclude only a half of the run
     is_decisive = not conclusion.passes and conclusion.reason is other.conclusion.reason
     lines = [first, *inner, "", own.text] if is_decisive else [own.text, *inner]
+    failure = other.headline if is_decisive else ""
     return attrs.evolve(
         own,
         answers=[*own.answers, *other.answers],
@@ -99,5 +100,5 @@ def joined_reports(own: Report, other: Report) -> Report:
         text="\n".join(lines).rstrip() + "\n",
         data=lambda: {**other.data(), **own.data()},
         gaps=[*dict.fromkeys((*own.gaps, *other.gaps))],
-        document=lambda: with_properties(document(), check_document(other.result), conclusion.grade),
+        document=lambda: with_properties(document(), check_document(other.result), conclusion.grade, failure),
     )
