@@ -64,9 +64,19 @@ def test_a_change_that_hangs_is_no_fix(monkeypatch: pytest.MonkeyPatch) -> None:
     """If no further fix ends the update, the change has no edits."""
     monkeypatch.setattr(update_trials, "FURTHER_FIXES", ())
 
-    fix = only_fix(CHECK, workload(replicas=2, pod=apart()))
+    fix = only_fix(f"{CHECK} --html=page.html", workload(replicas=2, pod=apart()))
 
     assert (fix["effect"], fix["edits"]) == ("update hangs", [])
+    assert '"to_copy":' not in Path("page.html").read_text(encoding="utf-8")
+
+
+def test_untried_patches_do_not_contradict_each_other() -> None:
+    """Of two numbers of replicas that the counterexamples of one flaw ask for, the screen has only the higher."""
+    asked = "explore --property=service-available --fault=crash-node --examples=20 --seed=0 --try-fixes=off"
+
+    ran = run_on(asked, workload(replicas=1), service())
+
+    assert (ran.out.count("+ replicas:"), ran.out.count("+ replicas: 4")) == (1, 1)
 
 
 def test_an_unknown_update_proves_nothing(monkeypatch: pytest.MonkeyPatch) -> None:

@@ -14,7 +14,7 @@ from clusterproof.checker.reports.conclusion.reason import OF_STRICT, Reason
 from clusterproof.checker.reports.conclusion.report_data import ReportData
 from clusterproof.checker.reports.diagnostics.diagnostic import Diagnostic, FlawKey, Level
 from clusterproof.checker.reports.diagnostics.news import NO_ANSWER, NOT_READ, no_answer
-from clusterproof.checker.reports.diagnostics.of_refutations import refutation_diagnostics, unrecovered_diagnostics
+from clusterproof.checker.reports.diagnostics.of_refutations import counterexample_diagnostics, unrecovered_diagnostics
 from clusterproof.checker.results.codes import DOUBTFUL_CHECK, DOUBTFUL_INPUT, EXCEPTION, STRICT
 from clusterproof.checker.results.reasons import Growth, parts_of, without_counts
 from clusterproof.checker.results.stop_reason import FIRST_REFUTATION, BoundReached, StoppedBy, stopped_by
@@ -37,7 +37,8 @@ def check_diagnostics(outcome: ReportData) -> list[Diagnostic]:
         *(_of_gap(each) for each in outcome.gaps if each.fails),
         *_broken_now(outcome),
         *(of_mistake(each) for each in outcome.judgement.mistakes if not is_expected(each.answer)),
-        *refutation_diagnostics(outcome),
+        *counterexample_diagnostics(outcome),
+        *_without_trace(outcome),
         *_without_verdict(outcome),
         *unrecovered_diagnostics(outcome),
         *_other_warnings(outcome),
@@ -81,6 +82,14 @@ def _broken_now(outcome: ReportData) -> Iterator[Diagnostic]:
             needs_fix, option = False, f"--accept={one.about.rpartition('/')[2]}:{one.codes[0]}"
             details = [(FIX, f"Resolve what is broken now. To judge only the rest, accept each, as with {option}.")]
         yield Diagnostic(level=level, code=one.codes[0], title=one.text, details=tuple(details))
+
+
+def _without_trace(outcome: ReportData) -> Iterator[Diagnostic]:
+    """The other new refutations. What the dump itself refutes has the diagnostic of its contradiction."""
+    for answer, one in outcome.judgement.answered:
+        if answer.state == "finding" and not (one.traces or one.broken_now):
+            code = next(iter(answer.codes), answer.name)
+            yield Diagnostic(level=Level.ERROR, code=code, title=answer.text, place=answer.place)
 
 
 def _without_verdict(outcome: ReportData) -> Iterator[Diagnostic]:

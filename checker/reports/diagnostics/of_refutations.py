@@ -32,15 +32,12 @@ from clusterproof.suggested_changes import SuggestedChange
 from clusterproof.wording import capitalized, counted, limited, series, some_of
 
 
-def refutation_diagnostics(outcome: ReportData) -> Iterator[Diagnostic]:
-    """An error for each new flaw. What the dump itself refutes has the diagnostic of its contradiction."""
+def counterexample_diagnostics(outcome: ReportData) -> Iterator[Diagnostic]:
+    """An error for each new flaw that a trace shows."""
     failing = [(answer, one) for answer, one in outcome.judgement.answered if answer.state == "finding"]
     by_trace = grouped((id(trace), answer) for answer, one in failing for trace in one.traces)
     for finding in _flaws([one for one in outcome.judgement.unexpected if one.traces]):
         yield _of_flaw(finding, [answer for each in finding.traces for answer in by_trace[id(each)]], outcome)
-    for answer in (answer for answer, one in failing if not (one.traces or one.broken_now)):
-        code = next(iter(answer.codes), answer.name)
-        yield Diagnostic(level=Level.ERROR, code=code, title=answer.text, place=answer.place)
 
 
 def unrecovered_diagnostics(outcome: ReportData) -> Iterator[Diagnostic]:
@@ -80,7 +77,7 @@ def _of_flaw(finding: Finding, answers: Sequence[Answer], outcome: ReportData) -
         if heading != FIX:  # a diff without a heading would pass for a fix that works
             rows.append((heading, changes))
             continue
-        shown = [with_diffs(each, outcome.subject.applied) for each in changes]
+        shown = [with_diffs(each, outcome.subject.applied) for each in _one_for_each_object(changes)]
         diffs += (diff for _, own in shown for diff in own)
         is_placed = len(shown) == 1 and bool(diffs or any(each.place for each in answers))
         rows.append((FIX, [SuggestedChange.of(text).text if is_placed else str(text) for text, _ in shown]))
@@ -94,6 +91,16 @@ def _of_flaw(finding: Finding, answers: Sequence[Answer], outcome: ReportData) -
         listings=_steps(first, outcome.terminal, is_explained=bool(code)),
         keys=tuple(dict.fromkeys(FlawKey((code,), (each.about,)) for each in answers for code in each.codes)),
     )
+
+
+def _one_for_each_object(lines: Sequence[str]) -> list[str]:
+    """Untried patches of one object may contradict each other, so they are joined as they would be for a trial."""
+    from clusterproof.models.kubernetes.explain.diagnosis.combining import combined  # loads the model
+
+    patches = [each for each in map(SuggestedChange.of, lines) if each.fixes and each.object_name]
+    joined = {each.object_name: each for each in combined([], patches)}
+    replaced: dict[str, str] = {each: joined.get(each.object_name, each) for each in patches}
+    return [*dict.fromkeys(replaced.get(each, each) for each in lines)]
 
 
 def _title(finding: Finding, answers: Sequence[Answer], code: str) -> str:

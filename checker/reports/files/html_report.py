@@ -13,7 +13,7 @@ from clusterproof.checker.inputs.targets.request import Request
 from clusterproof.checker.inputs.targets.resolving import resolve
 from clusterproof.checker.inputs.targets.subject import Preparation, Subject
 from clusterproof.checker.interrupts import was_interrupted
-from clusterproof.checker.render.fixes import fix_rows
+from clusterproof.checker.render.fixes import NO_FIX, fix_rows
 from clusterproof.checker.render.html.document import Card, Cell, Document, Facts, Grade, Snippet, Story, Table
 from clusterproof.checker.render.html.page import page
 from clusterproof.checker.render.phrases import code_rows, reasons, summary_rows
@@ -26,7 +26,7 @@ from clusterproof.checker.reports.diagnostics.change_diffs import snippet_of, wi
 from clusterproof.checker.reports.diagnostics.diagnostic import Diagnostic, Level
 from clusterproof.checker.reports.diagnostics.findings import Finding, findings
 from clusterproof.checker.reports.diagnostics.of_checks import check_diagnostics
-from clusterproof.checker.reports.diagnostics.of_refutations import refutation_diagnostics
+from clusterproof.checker.reports.diagnostics.of_refutations import counterexample_diagnostics
 from clusterproof.checker.reports.files.trace_story import trace_story
 from clusterproof.checker.reports.files.version import day_of_report, installed_version
 from clusterproof.checker.reports.report_files import Report
@@ -100,7 +100,7 @@ def check_document(outcome: ReportData) -> Document:
         group, drawn = trace.run.get("request", {}).get("group", ()), trace.run.get("drawn") or {}
         return trace_story(trace, outcome.replay_command(trace), compiled(tuple(group), tuple(drawn.items())))
 
-    found = findings(one for one in outcome.result.properties if not one.broken_now)
+    found = findings(one for one in outcome.result.properties if one.traces or not outcome.subject.is_cluster)
     found += (Finding(trace.property_name, trace.says, (), (trace,)) for trace in outcome.result.error_traces)
     repeated = outcome.repeated
     of_cells = {cell: repeated.get(id(trace), trace) for cell, trace in _traces_of_cells(outcome).items()}
@@ -109,7 +109,7 @@ def check_document(outcome: ReportData) -> Document:
     names, has_table, grade = outcome.terminal.names, outcome.has_table, outcome.conclusion.grade
     cards = [_card(finding, stories, outcome.subject) for finding in found]
     if outcome.subject.is_cluster:
-        diagnostics, told = check_diagnostics(outcome), [*refutation_diagnostics(outcome)]
+        diagnostics, told = check_diagnostics(outcome), [*counterexample_diagnostics(outcome)]
         headline, subtitle = first_line(outcome, diagnostics), " ".join(answer_sentences(outcome, has_table=False))
         cards += (_diagnostic_card(each) for each in diagnostics if each not in told)
     else:
@@ -190,7 +190,7 @@ def _headline(outcome: ReportData) -> str:
     if count[Verdict.UNDETERMINED]:
         return f"Nothing was refuted, and {count[Verdict.UNDETERMINED]} of {properties(len(verdicts))} have no answer."
     extent = "with the caveats that the table names" if outcome.result.caveats else "whatever happens in this scope"
-    return f"{properties(len(verdicts))} hold{'s' * (len(verdicts) == 1)}, {extent}."
+    return f"{properties(len(verdicts))} {'holds' if len(verdicts) == 1 else 'hold'}, {extent}."
 
 
 def _table(result: CheckResult, stories: Mapping[int, Story]) -> Table:
@@ -244,6 +244,9 @@ def _card(finding: Finding, stories: Mapping[int, Story], subject: Subject) -> C
             *code_rows(*finding.traces),
         ]
         for heading, changes in fix_rows(finding.traces):
+            if heading == NO_FIX:  # nobody should copy what has failed its trial
+                rows.append((heading, [*changes]))
+                continue
             shown = [with_diffs(change, subject.applied) for change in changes]
             rows.append((heading, [text for text, _ in shown]))
             code += (snippet_of(diff) for _, diffs in shown for diff in diffs)

@@ -10,6 +10,7 @@ from typing import Any
 
 import pytest
 from support.kubernetes import builder
+from support.kubernetes.tight_clusters import running, workers
 
 pytestmark = pytest.mark.slow
 
@@ -58,6 +59,14 @@ def test_a_drill_as_a_page(command: Callable[..., Any]) -> None:
     assert story["replay"] == "clusterproof drill -f web.yaml --event worker-lost -v"
     [pod] = [pod for thing in states(story)[1].values() for pod in thing.get("pods", ())]
     assert (pod["name"], pod["really"], pod["reported"], pod["unnoticed"]) == ("web-a", "dead", "1/1 Running", True)
+
+
+def test_a_refutation_without_a_trace_has_the_card_of_its_error(web: Path, command: Callable[..., Any]) -> None:
+    """The loss of the only node has one card, with the code by which users accept it."""
+    web.write_text(builder.as_text(*workers(4000), *running("web", 100, "n1")))
+    command("check", "-f", "web.yaml", "--event", "worker-lost", "--html", "out.html")
+
+    assert [each["title"].partition(":")[0] for each in data_of("out.html")["cards"]] == ["error[only-node]"]
 
 
 def test_a_page_begins_with_what_never_answers(web: Path, command: Callable[..., Any]) -> None:
