@@ -251,9 +251,8 @@ class PropertyItem(FileItem):
         answered = [each for each in self._answered() if each.result.verdict]
         if not answered:
             why = next((each.result.reason for each in self._answered()), "no property is about it")
-            if self.parent.outcome.conclusion.reason is Reason.NOTHING_CHECKED and self.parent.wanted >= {
-                *self.parent.keys
-            }:
+            is_whole = self.parent.wanted.issuperset(self.parent.keys)
+            if is_whole and self.parent.outcome.conclusion.reason is Reason.NOTHING_CHECKED:
                 raise PropertyFailed(printable(f"{Reason.NOTHING_CHECKED.words}: {why}"))
             pytest.skip(f"not checked: {why}")
         self._record(answered)

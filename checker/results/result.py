@@ -333,7 +333,7 @@ class CheckResult(Displayed):
         return tuple(trace for trace in self.traces if trace.kind == ERROR_KIND)
 
     def exit_code(self, fail_on: FailOn = "undetermined") -> int:
-        """The exit code of the run."""
+        """The exit code for the verdicts alone, without accepted findings, mistakes and unread input."""
         verdicts = [*(one.counts_as for one in self.properties), *(each.verdict for each in self.cells)]
         return exit_code(verdicts, fail_on)
 

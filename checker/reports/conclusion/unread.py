@@ -16,7 +16,7 @@ from clusterproof.wording import listed
 if TYPE_CHECKING:
     from clusterproof.models.kubernetes.api.omissions import Omission
 
-MAX_LINES = 5
+MAX_NAMES = 5
 _UNKNOWN_PODS = "The pods of {} are unknown. They may block a drain, or fail to recover."
 
 
@@ -34,7 +34,7 @@ def warn_of_unread(subject: Subject) -> None:
 def unknown_pod_lines(subject: Subject, result: CheckResult) -> list[str]:
     """The line that names the objects with unknown pods, unless the limit of some answer has done so."""
     names = _unnamed_objects(subject, result)
-    return [_UNKNOWN_PODS.format(listed(names, MAX_LINES))] if names else []
+    return [_UNKNOWN_PODS.format(listed(names, MAX_NAMES))] if names else []
 
 
 def unknown_pod_gaps(subject: Subject, result: CheckResult) -> Iterator[Gap]:

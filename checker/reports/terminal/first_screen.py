@@ -23,7 +23,6 @@ from clusterproof.checker.reports.terminal.proof_basis import (
     merged_limits,
 )
 from clusterproof.checker.reports.words import in_files
-from clusterproof.checker.results.coverage import PROVES_NOTHING
 from clusterproof.checker.results.reasons import parts_of, without_counts
 from clusterproof.checker.results.result import PropertyResult, but
 from clusterproof.checker.results.stop_reason import ALL_DECIDED, FIRST_REFUTATION, BoundReached
@@ -89,13 +88,13 @@ def _open_properties(outcome: ReportData) -> Iterator[tuple[str, list[str]]]:
     for reason, found in _by_reason(outcome, Verdict.UNDETERMINED).items():
         names = [*dict.fromkeys(one.name for one in found if one.name not in already_shown)]
         already_shown.update(names)
-        yield reason, names
+        if names and not found[0].found_nothing:
+            yield reason, names
 
 
 def _undetermined(outcome: ReportData) -> Iterator[list[str]]:
     """What is undecided, by reason. The results of a random search are left out, because it proves nothing."""
-    found = _open_properties(outcome)
-    groups = [(reason, names) for reason, names in found if names and PROVES_NOTHING not in parts_of(reason)]
+    groups = [*_open_properties(outcome)]
     for reason, names in groups[:MAX_GROUPS]:
         if parts_of(reason) == (FIRST_REFUTATION,):
             text = f"{listed(names, MAX_NAMES)}: --stop-at-first ended the search"
@@ -140,7 +139,7 @@ def _others(outcome: ReportData) -> Iterator[str]:
         elif len(plain) == 1 and not failed:
             yield from headline(outcome.terminal, Verdict.PROVED, plain[0], [])
         elif plain:
-            yield f"{properties(len(plain), 'other')} hold{'s' * (len(plain) == 1)}."
+            yield f"{properties(len(plain), 'other')} {'holds' if len(plain) == 1 else 'hold'}."
 
 
 def _but(limits: Sequence[Limit]) -> str:

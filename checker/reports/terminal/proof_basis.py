@@ -101,7 +101,7 @@ def with_caveats(description: str, limits: Collection[Limit]) -> str:
 
 
 def dropped_symmetry(result: CheckResult) -> list[str]:
-    """A sentence for each such function, if the search then reached a bound and a property is undecided."""
+    """A sentence for each function that has cost a search its symmetry, if a bound then left a property open."""
     if all(one.verdict is not Verdict.UNDETERMINED for one in result.properties):
         return []
     told_apart = {pair for one in result.explorations if one.is_too_large for pair in one.told_apart}
