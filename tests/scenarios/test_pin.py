@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 import ast
+import runpy
 import shutil
 import subprocess
 import sys
@@ -13,6 +14,7 @@ from typing import Any
 import attrs
 import pytest
 from support.harness.commands import run_command
+from support.kubernetes.builder import apart, as_text, workload
 from support.kubernetes.check_files import DEPLOYMENT, break_it, fix_it, lay_out
 from support.systems.small import nothing_is_lost, shop
 
@@ -23,6 +25,7 @@ from clusterproof.checker.inputs.targets.request import ActionChoice, Request
 from clusterproof.checker.inputs.targets.subject import Subject
 from clusterproof.checker.running.reexecution import Reexecuted
 from clusterproof.runtime.compiled import Compiled
+from clusterproof.testing import PropertyFailed
 
 TRACE = "traces/replicas-converge-Deployment-web.json"
 TEST = Path("tests/test_replicas_converge_deployment_web.py")
@@ -80,6 +83,32 @@ def test_objects_that_are_gone_are_no_fix(tmp_path: Path) -> None:
 
     assert "the system no longer has a property replicas-converge [Deployment/web]" in renamed
     assert "UsageError" in outcome()
+
+
+@pytest.mark.slow
+def test_a_longer_wait_is_no_fix() -> None:
+    """A change that only delays the flaw fails a new test, while a test of an earlier release keeps its answer."""
+
+    def deploy(seconds: int, pod: dict[str, Any]) -> None:
+        toleration = {"operator": "Exists", "effect": "NoExecute", "tolerationSeconds": seconds}
+        Path("web.yaml").write_text(as_text(workload(replicas=2, pod=pod | {"tolerations": [toleration]})))
+
+    def run(test: Path) -> None:
+        runpy.run_path(str(test))[TEST.stem]()
+
+    deploy(60, apart())
+    run_command("check", "-f", "web.yaml", "--event=worker-lost", "--workers=2", "--try-fixes=off", "--out=lost")
+    (trace,) = Path("lost").glob("replicas-converge*.json")
+    main(["pin", str(trace), "tests"])
+    earlier = TEST.with_name("earlier.py")
+    earlier.write_text(TEST.read_text().replace("similar_runs=True,", ""))
+
+    deploy(600, apart())
+    run(earlier)
+    with pytest.raises(PropertyFailed, match="REFUTED"):
+        run(TEST)
+    deploy(600, {})
+    run(TEST)
 
 
 def test_pinning_again_changes_nothing(capsys: pytest.CaptureFixture[str]) -> None:
