@@ -59,8 +59,10 @@ def trial_text(trial: Trial, property_name: str, objects: Sequence[str]) -> str:
     refuted = f"{series(trial.properties)} {'are' if len(trial.properties) > 1 else 'is'}" if trial.properties else ""
     reason = f": {with_full_stop(trial.reason)}" if trial.reason else "."
     runs = "simulations of the same events"
+    proved = f"With {change}, {property_name} is PROVED{whose}"
     text = {
-        Effect.PROVED: f"With {change}, {property_name} is PROVED{whose}{_reservations(trial, property_name)}",
+        Effect.PROVED: f"{proved}{_reservations(trial, property_name)}",
+        Effect.NEW_PODS: f"{proved} only in a new installation{_reservations(trial, property_name)}",
         Effect.NOT_FOUND: f"With {change}, {runs} found no violation of {property_name}{whose}. {trial.reason}",
         Effect.REFUTED: f"With {change}, {refuted} still REFUTED{reason}",
         Effect.HARM: f"Do not make {change}, because {refuted} then REFUTED{reason}",

@@ -12,6 +12,8 @@ class Effect(Enum):
 
     PROVED = "proved"
     """The property is PROVED with them. Others may be undecided, but only an accepted outage is new."""
+    NEW_PODS = "proved for new pods"
+    """The same in a new installation, but an update leaves old pods, which the user has to replace."""
     NOT_FOUND = "not found again"
     """Random runs with the same events break nothing new, which is no proof."""
     REFUTED = "still refuted"

@@ -137,10 +137,13 @@ def _with_update(trial: Trial, update: TriedUpdate) -> Trial:
     if update.unknown:
         reason = f"it holds in a new installation, but the update of running pods was not simulated ({update.unknown})"
         return attrs.evolve(trial, effect=Effect.UNDECIDED, reason=reason)
-    if update.unfinished:
-        by_hand = f"The update leaves old pods of {series(update.unfinished)}, which you have to replace yourself."
-        return attrs.evolve(trial, reason=f"{trial.reason} {by_hand}".lstrip())
-    return trial
+    if not update.unfinished:
+        return trial
+    left = f"update leaves old pods of {series(update.unfinished)}, which you have to replace yourself"
+    if trial.effect is Effect.PROVED:
+        return attrs.evolve(trial, effect=Effect.NEW_PODS, reason=f"An {left}. {trial.reason}".rstrip())
+    reason = f"simulations of a new installation found no violation, but an {left}. {trial.reason}"
+    return attrs.evolve(trial, effect=Effect.UNDECIDED, reason=reason.rstrip())
 
 
 def _with_accepted_outage(trial: Trial, first: CheckResult, result: CheckResult, wanted: Wanted) -> Trial:

@@ -90,12 +90,29 @@ def test_an_unknown_update_proves_nothing(monkeypatch: pytest.MonkeyPatch) -> No
     assert only_fix(CHECK, workload(replicas=2, pod=apart()))["effect"] == "not decided"
 
 
-@pytest.mark.parametrize(("replicas", "is_left"), [(2, False), (3, True)])
-def test_an_installation_that_never_ran(replicas: int, *, is_left: bool) -> None:
-    """The fix for pods that never fitted stays a fix, and names the workload whose old pods are in the way."""
+@pytest.mark.parametrize(("replicas", "effect"), [(2, "proved"), (3, "proved for new pods")])
+def test_an_installation_that_never_ran(replicas: int, effect: str) -> None:
+    """The fix for pods that never fitted keeps its edits, but is not called proved while old pods are in the way."""
     fixes = run_on(CHECK, workload(replicas=replicas, pod=apart())).data["fixes"]
 
-    assert {(each["effect"], "Deployment/web" in (each["reason"] or "")) for each in fixes} == {("proved", is_left)}
+    assert {(each["effect"], bool(each["edits"])) for each in fixes} == {(effect, True)}
+
+
+@pytest.mark.parametrize(("replicas", "key"), [(2, "changes"), (3, "questions")])
+def test_a_drill_names_the_old_pods(replicas: int, key: str) -> None:
+    """The fix for a stuck rollout is only a question if pods that never fitted hold up its update."""
+    data = run_on("drill --event=rollout --workers=2", workload(replicas=replicas, pod=apart()), service()).data
+
+    assert [each for each in ("changes", "questions") if data[each]] == [key]
+
+
+def test_old_pods_excuse_no_harm() -> None:
+    """Such a fix is still tried with the other events, and is not shown if it makes one of them worse."""
+    command = "drill --event=rollout --event=zone-lost --event=worker-lost-after-upgrade --workers=2"
+
+    data = run_on(command, workload(replicas=3, pod=apart()), service()).data
+
+    assert (data["changes"], data["questions"]) == ([], [])
 
 
 @pytest.mark.parametrize(("pods", "is_full"), [(2, True), (4, False)])

@@ -156,7 +156,7 @@ def _evaluate(
         return None
     if any(after.lacks and not before.lacks for before, after in zip(rows, tried, strict=True)):
         return None  # pods would wait for a node even before anything happens
-    if fix.caution:  # it is tried with all events once the user has answered
+    if fix.condition or fix.price:  # it is tried with all events once the user has answered
         if any(is_worse(each) and not helps(each) for each in first_effects):
             return None
         return tuple(each for each in first_effects if helps(each)), tried

@@ -194,7 +194,7 @@ class JointTrials:
             small = self._search.small_cluster(part, events)
         except LimitError:
             return {}
-        is_conditional = any(each.condition == VOLUMES_APART for each in fixes)
+        is_conditional = any(each.may_leave_old_pods or each.condition == VOLUMES_APART for each in fixes)
         if not (is_conditional or update_ends(fixed, workload, partial(small.hangs, part.application))):
             return {}
         tried = _extrapolated_rows(small.rows(fixed, events), small.rows(part.application, events), part.rows)

@@ -140,27 +140,31 @@ def update_in(cluster: DrilledCluster, running: Application) -> Update:
 
 
 def update_ends(fixed: Application, name: str, update: Update) -> bool:
-    """Whether a workload is known to get its new pods, if all its old ones run."""
+    """Whether a workload is known to get its new pods."""
     try:
-        hang = update(fixed).get(name)
+        return name not in update(fixed)
     except LimitError:
         return False
-    return hang is None or hang.was_broken
 
 
 def completed(fix: Fix, application: Application, name: str, update: Update) -> Fix | None:
-    """A fix with the further change or the condition that its update needs; None if the update hangs all the same."""
+    """A fix with the further change or the caution that its update needs; None if the update hangs all the same."""
     fixed = patched(application, name, fix)
     if fixed is None:
         return None
-    if update_ends(fixed, name, update):
+    try:
+        hang = update(fixed).get(name)
+    except LimitError:
+        return None
+    if hang is None:
         return fix
+    if hang.was_broken:
+        return attrs.evolve(fix, may_leave_old_pods=True)
     for make in FURTHER_FIXES:
         further = make(target_of(fixed, name))
         both = further and together(fix, further)
         if both and (changed := patched(application, name, both)) and update_ends(changed, name, update):
             return both
-    with suppress(LimitError):
-        if update(fixed)[name].is_for_a_volume and fix.condition in ("", VOLUMES_APART):
-            return attrs.evolve(fix, condition=VOLUMES_APART)
+    if hang.is_for_a_volume and fix.condition in ("", VOLUMES_APART):
+        return attrs.evolve(fix, condition=VOLUMES_APART)
     return None

@@ -235,7 +235,7 @@ def shortages_json(outcome: ReportData) -> list[dict[str, Any]]:
     for finding in findings(outcome.result.properties):
         if finding.traces and (shortage := finding.traces[0].shortage):
             trials = (each.why.trial for each in finding.traces if each.why and each.why.trial)
-            cure = next((each.changes for each in trials if each.effect is Effect.PROVED), ())
+            cure = next((each.changes for each in trials if each.effect in (Effect.PROVED, Effect.NEW_PODS)), ())
             enough = [{"like": each.like, "number": each.number} for each in added_nodes(cure)]
             about = {"events": [*finding.traces[0].events], "objects": [*finding.objects]}
             found.append({**about, **attrs.asdict(shortage), "enough": enough or None})

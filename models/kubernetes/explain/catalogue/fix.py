@@ -17,6 +17,7 @@ from clusterproof.models.kubernetes.setup.workloads import Workload, kind_of
 Yaml = Mapping[str, Any]
 
 ROLLOUT_VERSION = "argoproj.io/v1alpha1"
+_OLD_PODS = "Some pods are missing already, so the update may hang until you replace the old pods yourself."
 
 
 @frozen(kw_only=True)
@@ -60,6 +61,8 @@ class Fix:
     """A sentence on the harm that the user has to accept."""
     costs_an_outage: bool = False
     """Whether the price is an outage, which is then no harm for a trial."""
+    may_leave_old_pods: bool = False
+    """Whether its update has not ended in a drill, for a workload that lacked pods before."""
 
     @property
     def caution(self) -> str:
@@ -81,6 +84,7 @@ class Fix:
 def caution_for(fixes: Sequence[Fix]) -> str:
     """The conditions and the prices of fixes that are made together, as sentences; empty if all of them are safe."""
     sentences = [each.price for each in fixes if each.price]
+    sentences += (_OLD_PODS for each in fixes if each.may_leave_old_pods)
     if conditions := dict.fromkeys(each.condition for each in fixes if each.condition):
         changes = "this change" if len(fixes) == 1 else "these changes"
         sentences.insert(0, f"Make {changes} only if {', and if '.join(conditions)}.")
