@@ -8,9 +8,8 @@ from contextlib import suppress
 import attrs
 from attrs import field
 
-from clusterproof.checker.results.trace import Trace
-from clusterproof.checker.search.replay.building import build_trace, seconds_of
-from clusterproof.checker.search.replay.replay import ReplayError, replay_steps, steps_written
+from clusterproof.checker.search.replay.building import seconds_of
+from clusterproof.checker.search.replay.replay import ReplayError, replay_steps
 from clusterproof.checker.search.replay.violation import claims_at_the_end, require_violation
 from clusterproof.checker.search.shared.answers import Counterexample
 from clusterproof.checker.search.shared.breadth_first import Path, StepName
@@ -47,23 +46,6 @@ def properties_named(whole: Compiled, name: str, object_name: str, kind: str = "
     return found
 
 
-def broken_along(
-    whole: Compiled,
-    instance: PropertyInstance,
-    texts: Sequence[str],
-    *,
-    says: str = "",
-    loop_from: int | None = None,
-    sliced: bool = False,
-) -> Trace | None:
-    """The trace in which the steps break a property, from any initial state; None if they do not.
-
-    says, loop_from, sliced: see `assert_fixed`. Raises ReplayError if the system does not know a step.
-    """
-    found = found_along(whole, instance, steps_written(whole, texts), says=says, loop_from=loop_from, sliced=sliced)
-    return None if found is None else attrs.evolve(build_trace(whole, found), shortest=False)
-
-
 def found_along(
     whole: Compiled,
     instance: PropertyInstance,
@@ -73,7 +55,10 @@ def found_along(
     loop_from: int | None,
     sliced: bool,
 ) -> Counterexample | None:
-    """The counterexample that these steps form from any initial state; None if they violate nothing."""
+    """The counterexample that these steps form from any initial state; None if they violate nothing.
+
+    says, loop_from, sliced: see `assert_fixed`.
+    """
     endless = instance.prop.kind in LIVENESS or instance.prop is NO_DEADLOCK
     if sliced:
         remember(whole)
