@@ -48,7 +48,8 @@ class Copy:
         self._own: dict[int, Any] = {}  # the records and collections of the copy, by their `id`
         self._picks: list[int] = []
         self._option_counts: list[int] = []
-        self._changed_early: list[set[str]] = []  # the fields that differed at each call of `require_change`
+        self._assigned: list[tuple[Any, Any, Any]] = []  # the parent, the name and the value of each assignment
+        self._required: list[set[str]] = []  # the fields that were assigned before each call of `require_change`
         self.labels: list[str] = []
         """The choices of the last run, as text."""
         self.has_started_timer = False
@@ -65,14 +66,14 @@ class Copy:
 
     def run(self, function: Callable[[Any], Any], picks: Iterable[int] = ()) -> Any:
         """Call a function with the state. picks: the option to take at each choice; after them, the first one."""
-        self._picks, self._option_counts, self.labels, self._changed_early = list(picks), [], [], []
+        self._picks, self._option_counts, self.labels, self._required = list(picks), [], [], []
         self.restarted = set()
         self.has_started_timer, token = False, INTERPRETER.set(self)
         try:
             result = function(self.root)
         finally:
             INTERPRETER.reset(token)
-        if any(paths.isdisjoint(self._changed()) for paths in self._changed_early):
+        if any(paths.isdisjoint(self._changed()) for paths in self._required):
             raise Disabled
         return result
 
@@ -96,8 +97,18 @@ class Copy:
         return condition
 
     def require_change(self) -> None:
-        """One of the fields that the action has changed so far must still differ when it ends."""
-        self._changed_early.append(self._changed())
+        """One of the fields that the action has assigned so far, even to its old value, must differ when it ends."""
+        places = {(id(parent), name) for parent, name, _ in self._assigned}
+        for _, _, value in self._assigned:
+            if id(value) in self._own and not isinstance(value, Members):
+                places |= {(id(each.parent), each.name) for each in all_fields(value)}
+        assigned = {each.path for each in all_fields(self.root) if (id(each.parent), each.name) in places}
+        self._required.append(assigned | self._changed())  # `add` and `del` change a collection in place
+
+    def note_assignment(self, parent: Any, name: Any, value: Any, old: Any) -> None:
+        """Record an assignment, unless it only puts a record or a collection where it is already."""
+        if value is not old or id(value) not in self._own:
+            self._assigned.append((parent, name, value))
 
     def restart_deadline(self, action: Any, arguments: tuple[Any, ...]) -> None:
         """Deadlines are no fields, so the step has to look this up."""
@@ -137,6 +148,7 @@ class Copy:
             if field.validator is not None:
                 field.validator(parent, field, value)
             value = self.stored(value, fields_of(cls)[name], getattr(parent, name))
+            self.note_assignment(parent, name, value, getattr(parent, name))
         object.__setattr__(parent, name, value)
 
     def stored(self, value: Any, hint: Any, old: Any) -> Any:

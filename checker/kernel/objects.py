@@ -147,6 +147,9 @@ class Owner(Protocol):
     def stored(self, value: Any, hint: Any, old: Any) -> Any:
         """The object that a field holds after `value` was assigned to it."""
 
+    def note_assignment(self, parent: Any, name: Any, value: Any, old: Any) -> None:
+        """Record that a field or an entry gets a value."""
+
     def free_id(self, id_type: Any, pool: Iterable[Any]) -> Any:
         """The first id of a pool that nothing uses."""
 
@@ -196,7 +199,9 @@ class Entries(_Counting, Mapping[Any, Any]):
         if key not in self.ids:
             raise UnknownIdError(key)
         self.owner.is_changed = True
-        self.entries[snapshot(key)] = self.owner.stored(value, self.value_type, self.entries.get(key))
+        old = self.entries.get(key)
+        self.entries[snapshot(key)] = value = self.owner.stored(value, self.value_type, old)
+        self.owner.note_assignment(self, key, value, old)
 
     def __delitem__(self, key: Any) -> None:
         self.owner.is_changed = True

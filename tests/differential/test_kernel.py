@@ -73,9 +73,8 @@ def test_the_steps_are_the_same(timing: str) -> None:
     assert sum(compare_a_run(seed, timing) for seed in seeds(40 if timing == "timed" else 12)) >= minimum(300)
 
 
-@pytest.mark.xfail(reason="the engines have an outcome that the kernel lacks", raises=AssertionError)
-def test_a_choice_under_a_deadline_has_the_same_steps() -> None:
-    """In the run of this seed, an action with a deadline chooses a number."""
+def test_a_change_after_require_change_has_the_same_steps() -> None:
+    """In the run of this seed, an action gives a field its old value, calls `require_change`, and then changes it."""
     compare_a_run(355002993, "timed")
 
 
