@@ -156,6 +156,52 @@ def test_the_verdict_is_that_of_the_manual(check: Any, name: str) -> None:
     assert check(system).verdict is verdict
 
 
+def corrects_field(s: Desk) -> None:
+    s.bad = False
+    require_change()
+    s.bad = True
+
+
+def corrects_entry(s: Desk) -> None:
+    s.stock[0] = 0
+    require_change()
+    s.stock[0], s.bad = 1, True
+
+
+def corrects_record(s: Desk) -> None:
+    s.note = Note()
+    require_change()
+    s.note.to, s.bad = "ann", True
+
+
+def changes_another(s: Desk) -> None:
+    s.note.sender = ""
+    require_change()
+    s.note.to, s.bad = "ann", True
+
+
+@pytest.mark.parametrize("action", [corrects_field, corrects_entry, corrects_record, changes_another])
+def test_require_change_compares_at_the_end(check: Any, action: Any, monkeypatch: pytest.MonkeyPatch) -> None:
+    """For the engines and the kernel, a field that got its old value before `require_change` may change after it."""
+    monkeypatch.setattr("clusterproof.checker.check.complete.needs_kernel", lambda *_: True)
+
+    assert check(desk(action)).verdict is (Verdict.PROVED if action is changes_another else Verdict.REFUTED)
+
+
+def adds_note(s: Desk) -> None:
+    s.notes.add(Note())
+
+
+@pytest.mark.parametrize(("is_fault", "verdict"), [(True, Verdict.REFUTED), (False, Verdict.UNDETERMINED)])
+def test_a_larger_pool_is_no_way_out_for_a_fault(check: Any, is_fault: bool, verdict: Verdict) -> None:
+    """A step that finds no free id leaves a deadlock open, unless it is a fault."""
+    clerk = Component("clerk")
+    adds = clerk.fault(adds_note) if is_fault else clerk.action(adds_note)
+    full = Desk(notes=Table(("a",), {"a": Note()}))
+
+    assert check(System(full, components=[clerk], budgets={adds: 1}, deadlock="forbidden")).verdict is verdict
+
+
 def assigns_quota(s: Desk, role: Role) -> None:
     s.quota[role] = 0
 

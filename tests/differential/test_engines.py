@@ -136,7 +136,6 @@ def test_worlds():
     assert {what: seen[what] for what in SOMETIMES if seen[what] < minimum(2)} == {}
 
 
-@pytest.mark.xfail(reason="only the learned engine finds the deadlock", raises=AssertionError)
 def test_a_fault_without_a_free_id_is_no_way_out():
     """All engines agree on a state in which nothing but a fault could act, if the fault's pool were larger."""
     usual = {"effects": ((add, 0, 1),), "each": "", "fair": None, "within_seconds": None, "budget": 0}

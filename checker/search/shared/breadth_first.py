@@ -287,7 +287,7 @@ class Search(SearchState):
         self.stuttering += stuttering
         if found.exhausted:
             self.exhausted |= dict.fromkeys(found.exhausted)
-        elif self.compiled.is_deadlock(row, found):
+        if self.compiled.is_deadlock(row, found):
             self.observer.on_deadlock(self, state)
         if self.graph is not None:
             self.graph.expand(state, edges + self._bound_hits(row, found.exhausted))

@@ -69,7 +69,7 @@ def undecided_in(compiled: Compiled, found: Counterexample) -> Undecided | None:
 def undecided_deadlock(compiled: Compiled, row: str, steps: Steps) -> Undecided | None:
     """A wide choice that leaves open whether a row with these steps is a deadlock, because it has no other way out."""
     undecided = steps.undecided
-    return undecided if undecided is not None and compiled.is_deadlock(row, evolve(steps, exhausted=())) else None
+    return undecided if undecided is not None and compiled.is_deadlock(row, evolve(steps, hiding_progress=())) else None
 
 
 def starved_by(compiled: Compiled, found: Counterexample) -> tuple[Starved, ...]:

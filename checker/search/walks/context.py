@@ -219,7 +219,7 @@ class WalkContext:
         return self._is_awaited(enabled.row, enabled.among(self.urgent))
 
     def is_stuck(self, row: str) -> bool:
-        """Whether only faults are possible, and not even a step that needs an id from an exhausted pool."""
+        """Whether only faults are possible, even if the pools were larger."""
         steps = self.compiled.steps(row)
         if (undecided := undecided_deadlock(self.compiled, row, steps)) is not None:
             self.undecided[undecided] = None
