@@ -42,6 +42,7 @@ from clusterproof.models.kubernetes.setup.initial.deployed import Searches, Stab
 from clusterproof.models.kubernetes.state import Cluster
 
 NAMED = "nodeName: kind-worker"
+HIGH = "priorityClassName: high"
 IMPORTANT = "{apiVersion: scheduling.k8s.io/v1, kind: PriorityClass, metadata: {name: high}, value: 10}"
 BY_HAND = EARLY.replace("ebs.csi.aws.com", "kubernetes.io/no-provisioner")
 PORT = "ports: [{containerPort: 80, hostPort: 80}]"
@@ -119,7 +120,7 @@ RACES: dict[str, tuple[tuple[str, ...], dict[str, int], int]] = {
         {},
         2,
     ),
-    "preemption": ((IMPORTANT, deployment(), service(), pod("priorityClassName: high", app="b")), {"pods": 1}, 2),
+    "preemption": ((IMPORTANT, deployment(), service(), pod(HIGH, app="b")), {"pods": 1}, 2),
     "an autoscaler that adds a pod": ((deployment(container=CPU), autoscaler(2, 3)), {}, 1),
     "an autoscaler that prevents a pod": (
         (stateful_set(2), autoscaler(1, 1, target="StatefulSet", name="db"), pod(BESIDE_DB)),
@@ -164,17 +165,42 @@ def test_nothing_is_proved_if_the_orders_are_too_many(tmp_path: Path, monkeypatc
     assert {each.verdict for each in check_system(system).properties} == {Verdict.UNDETERMINED}
 
 
-NAMED_BESIDE_A_DAEMON = pytest.param(
-    355002981, marks=pytest.mark.xfail(reason="the reduced search finds no stable state", raises=AssertionError)
-)
+@pytest.mark.parametrize("spec", [NAMED, ""])
+def test_a_preemption_that_never_ends_is_noticed(spec: str) -> None:
+    """A deployment is endless if each successor of a preempted pod names the node, and so takes the place again."""
+    _, found = deploy(IMPORTANT, deployment(spec=spec), daemon_set(pod=HIGH), pods=1)
+
+    assert found.endless == (spec == NAMED)
+
+
+@pytest.mark.parametrize(("complete", "endless"), [(True, False), (False, False), (True, True)])
+def test_later_manifests_keep_the_gaps_of_earlier_ones(complete: bool, endless: bool) -> None:
+    """The states after two versions of the manifests are not all if those after the first version were not."""
+    results = iter([{"complete": complete, "endless": endless}, {}])
+
+    def every(system: System[Cluster], **options: Any) -> StableStates:
+        return attrs.evolve(deployed.deployed_states(system, **options), **next(results))
+
+    versions, scope = [manifests(pod()), manifests(service())], Scope(default_faults=False, deployed=2)
+    _, found = cluster_system(versions, topology(mapped=False), scope, searches=Searches(every=every))
+
+    assert found is not None
+    assert (found.complete, found.endless) == (complete, endless)
+
+
+NAMED_BESIDE_A_DAEMON = 355002981
 """The pod of a Deployment names the worker, whose only place a DaemonSet of a higher priority wants."""
 
 
 @pytest.mark.parametrize("seed", [*seeds(6), NAMED_BESIDE_A_DAEMON])
 def test_random_clusters_have_the_same_states_as_without_reductions(seed: int) -> None:
-    """Two workloads with random demands on a small worker begin in the same states, in any order of the documents."""
+    """Two workloads with random demands on a small worker begin in the same states, in any order of the documents.
+
+    The exception is a preemption that never ends in the first order. The reduced search then tries no other order,
+    and reports that its states support no proof.
+    """
     chance = random.Random(seed)
-    specs = [chance.choice(["", NAMED, NEAR_WEB, USED, "priorityClassName: high"]) for _ in range(4)]
+    specs = [chance.choice(["", NAMED, NEAR_WEB, USED, HIGH]) for _ in range(4)]
     workloads = deployment(spec=specs[0]), stateful_set(1, pod=specs[1]), daemon_set(pod=specs[2]), pod(specs[3])
     documents = [*chance.sample(workloads, 2), IMPORTANT, claim(), quota(f"pods: '{chance.randint(1, 3)}'")]
     chance.shuffle(documents)
@@ -182,5 +208,8 @@ def test_random_clusters_have_the_same_states_as_without_reductions(seed: int) -
 
     expected = starts(*documents, reductions=False, pods=pods)
 
-    assert starts(*documents, pods=pods) == expected
-    assert starts(*documents, searches=SIMULATED, pods=pods) == expected
+    for searches in (None, SIMULATED):
+        if {NAMED, HIGH} <= {*specs} and (found := deploy(*documents, searches=searches, pods=pods)[1]).endless:
+            assert not found.states or starts(*documents, searches=searches, pods=pods) <= expected
+        else:
+            assert starts(*documents, searches=searches, pods=pods) == expected

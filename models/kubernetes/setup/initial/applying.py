@@ -49,7 +49,7 @@ def states_after_apply(
         ready = [about_to_apply(c, earlier + document_count(manifests) - late) for c in states]
         before, found = found, _after_every_document(ready, find)
         if before is not None:
-            found = _with_symmetry_of(before, found)
+            found = _with_gaps_of(before, found)
         states = found.states or ready
         if not found.states:
             break
@@ -79,16 +79,16 @@ def _after_every_document(initial: Sequence[Cluster], find: FindStable) -> Stabl
     found = find(initial)
     while any(kubectl.next_document(c) for c in found.states):
         more = find([_after_waiting_document(c) for c in found.states])
-        complete, endless = found.complete and more.complete, found.endless or more.endless
-        more = attrs.evolve(more, visited=found.visited + more.visited, complete=complete, endless=endless)
-        found = _with_symmetry_of(found, more)
+        found = _with_gaps_of(found, attrs.evolve(more, visited=found.visited + more.visited))
     return found
 
 
-def _with_symmetry_of(earlier: StableStates, later: StableStates) -> StableStates:
+def _with_gaps_of(earlier: StableStates, later: StableStates) -> StableStates:
     """The result of a search that began in the states of another, and so lacks what that one has left out."""
     return attrs.evolve(
         later,
+        complete=earlier.complete and later.complete,
+        endless=earlier.endless or later.endless,
         has_small_pools=earlier.has_small_pools or later.has_small_pools,
         has_few_nodes=earlier.has_few_nodes or later.has_few_nodes,
         equal_zones=earlier.equal_zones or later.equal_zones,
