@@ -162,6 +162,8 @@ EFFECTS = (count, limit, start, start, stop, create, delete, toggle, write, read
 
 def _action(draw: random.Random, name: str, conditions: Any) -> Any:
     guards, effects = draw.sample(conditions, draw.choice([0, 1, 1])), draw.sample(EFFECTS, draw.choice([1, 1, 2]))
+    if effects == [create, read]:  # until its step ends, a new job may have the number 0, which a HeldSerial refuses
+        effects.reverse()
     effects += [changed, count] * (draw.random() < 0.1)
     node, fixed = draw.choice(NODES), draw.choice(list(Size))
 
