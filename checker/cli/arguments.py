@@ -203,7 +203,7 @@ def _add_views(commands: argparse._SubParsersAction[Parser]) -> None:
         "serve", help="let the real kubectl look at every step of a trace", epilog=help_texts.SERVE
     )
     serve.add_argument(
-        "trace", metavar="TRACE[@STEP]", help="a file that check --out has written; STEP becomes the current context"
+        "trace", metavar="TRACE[@STEP]", help="a file that --out has written; STEP becomes the current context"
     )
     _add_port(serve)
     serve.add_argument(
@@ -219,7 +219,7 @@ def _add_views(commands: argparse._SubParsersAction[Parser]) -> None:
 def _add_trace_commands(commands: argparse._SubParsersAction[Parser]) -> None:
     """The commands that take a trace."""
     replay = commands.add_parser("replay", help="run a trace again and compare every state")
-    replay.add_argument("trace", metavar="TRACE", help="a file that check --out has written")
+    replay.add_argument("trace", metavar="TRACE", help="a file that --out has written")
     replay.add_argument(
         "--confirm", action="store_true", help="repeat an operator's trace with a real API server on 127.0.0.1"
     )

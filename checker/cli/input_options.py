@@ -44,7 +44,7 @@ def add_input_options(parser: argparse._ActionsContainer) -> None:
     what.add_argument("-n", "--namespace", metavar="NAME", default="", help="check only this namespace")
     what.add_argument("--nodes", metavar="FILE", default="", help="your nodes: the output of kubectl get nodes -o yaml")
     what.add_argument("--cluster", metavar="KIND_YAML", default="", help="your nodes: a kind configuration")
-    what.add_argument("--workers", metavar="N", help="number of workers, unless a file describes the nodes")
+    what.add_argument("--workers", metavar="N", help="number of workers; also resizes the cluster of a file")
     what.add_argument("--zones", metavar="N", help="number of zones over which the workers are spread")
 
 
