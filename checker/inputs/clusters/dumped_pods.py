@@ -52,6 +52,8 @@ class DumpedPods:
     """The others, which belong to their nodes."""
     of_unclear_size: frozenset[str] = frozenset()
     """The workloads whose next pod may be smaller than their largest one."""
+    outgrown: Mapping[str, str] = attrs.Factory(dict)
+    """The workloads with a pod that may be tied to a node which cannot hold its raised requests, with that node."""
 
     @property
     def lasting(self) -> list[StandIn]:

@@ -20,6 +20,7 @@ from clusterproof.checker.inputs.clusters.present.reading import joined_status, 
 from clusterproof.checker.inputs.clusters.present.record import Present
 from clusterproof.checker.inputs.clusters.present.stand_ins import with_stand_ins
 from clusterproof.checker.inputs.clusters.present.successors import with_injections
+from clusterproof.checker.inputs.clusters.raised_requests import with_raised_requests
 from clusterproof.checker.inputs.clusters.selected_part import selected_part, with_quotas_beside
 from clusterproof.checker.inputs.clusters.shared_servers import with_shared_servers
 from clusterproof.checker.inputs.clusters.workload_index import WorkloadIndex
@@ -61,6 +62,12 @@ class RunningCluster:
     def dumped(self) -> DumpedPods:
         """All pods that take capacity, with a stand-in for each owner that was not read."""
         return dumped_pods(self.read.applied[0], self.read.topology, self.release) if self.has_state else DumpedPods()
+
+    def pods_once_applied(self) -> DumpedPods:
+        """The same with the requests that the manifests raise."""
+        if self.release < Release.V0_8 or not self.dumped.of_workload:
+            return self.dumped
+        return with_raised_requests(self.dumped, self.read.applied[0], self.read.topology, self.present)
 
     @cached_property
     def present(self) -> Present:

@@ -118,7 +118,7 @@ class WholeCluster:
             described=inputs,
             without_needs=prepared,
             own=preparation.own,
-            dumped=running.dumped if request.nodes else DumpedPods(),
+            dumped=running.pods_once_applied() if request.nodes else DumpedPods(),
             present=running.present,
             comparison=running.comparison,
         )

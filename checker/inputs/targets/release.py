@@ -39,7 +39,7 @@ class Release(IntEnum):
     V0_8 = 8
     """Every command reads all of a dump, also in the file of the nodes. Stand-ins have the claims of their pods.
 
-    A release keeps the replicas that Argo CD ignores.
+    A release keeps the replicas that Argo CD ignores. Running pods count with the requests that a manifest raises.
     MicroK8s and RKE1 have servers, k3s may have an external database, and spot nodes get no surge node.
     Replicas that keep apart may wait for a lost zone, and a pod may avoid a label whose value was assumed.
     A node can be equal to others although a pod or another object has its name.

@@ -33,7 +33,7 @@ def selected_entries(plan: EventPlan) -> tuple[Entry, ...]:
 
     def is_selected(entry: Entry) -> bool:
         if entry.answer is None and plan.whole.has_row(entry.about) and is_workload(entry.about):
-            return plan.judges_other_pods  # it is in no group that the user could have selected
+            return plan.judges_other_pods or entry.about in rows  # it may be in no group that the user could select
         if entry.about in unselected or entry.event in idle_events:
             return False
         if Ref.named(entry.about).kind in OBSTACLES:

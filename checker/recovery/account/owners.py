@@ -73,6 +73,10 @@ class _Owners:
             return attrs.evolve(entry, answer=Exemption.BARE_POD if kind == "Pod" else Exemption.JOB)
         if effects.loses_a_worker and has_one_node(self.plan) and not named_only_node(self.plan):
             return attrs.evolve(entry, answer=Exemption.ONLY_NODE)
+        node = self.plan.whole.dumped.outgrown.get(entry.about)
+        if node and (effects.takes_a_worker or effects.loses_a_zone):
+            why = f"its manifest requests more than {node} has left, and its pod there may be unable to move"
+            return attrs.evolve(entry, why=why)
         if (entry.about, entry.event) in self._cells:
             return attrs.evolve(entry, answer=AnsweredBy.VERDICT)
         if effects.rolls_out and (why := why_no_rollout(self._workloads[entry.about])):

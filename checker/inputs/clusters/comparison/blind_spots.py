@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 from clusterproof.checker.inputs.clusters.facts.injections import injection_marks, requested_injections
+from clusterproof.checker.inputs.clusters.facts.scalers import vertical_autoscalers
 from clusterproof.checker.inputs.clusters.inputs import Inputs
 from clusterproof.checker.inputs.clusters.present.pools import KARPENTER
 from clusterproof.checker.inputs.clusters.present.record import Present
@@ -82,7 +83,5 @@ def _about_injections(manifests: api.Manifests, present: Present) -> str:
 
 
 def _about_vertical_autoscalers(manifests: api.Manifests) -> str:
-    """YAML reads the mode Off as false if it has no quotes."""
-    autoscalers = (each for each in manifests.written if each.kind == "VerticalPodAutoscaler")
-    active = [str(Ref.to(e)) for e in autoscalers if e.value("spec.updatePolicy.updateMode") not in ("Off", False)]
+    active = [str(Ref.to(each)) for each in vertical_autoscalers(manifests)]
     return f"A vertical autoscaler ({some_of(active)}) may raise requests, which is not counted." if active else ""

@@ -51,6 +51,12 @@ def idle_autoscalers(manifests: api.Manifests) -> Iterator[tuple[HorizontalPodAu
             yield autoscaler, workload
 
 
+def vertical_autoscalers(manifests: api.Manifests) -> list[WrittenObject]:
+    """Those that change requests. YAML reads the mode Off as false if it has no quotes."""
+    found = (each for each in manifests.written if each.kind == "VerticalPodAutoscaler")
+    return [each for each in found if each.value("spec.updatePolicy.updateMode") not in ("Off", False)]
+
+
 def scalers(manifests: api.Manifests) -> dict[str, Scaler]:
     """The scaler of each scaled workload, by the full name of the workload."""
     found, written = {}, written_replicas(manifests)

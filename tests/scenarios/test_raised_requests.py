@@ -1,0 +1,54 @@
+"""A manifest that raises the requests of running pods replaces all of them, and not only those that an event moves."""
+
+import pytest
+from support.harness.commands import run_on
+from support.kubernetes.builder import thing
+from support.kubernetes.checked_dumps import stored, verdicts_of
+from support.kubernetes.tight_clusters import operated, pods_of, sized, worker, workers
+
+pytestmark = [pytest.mark.slow, pytest.mark.usefixtures("in_empty_folder")]
+
+LOST = "check --event=worker-lost"
+
+
+def database(cpu):
+    """Return a workload that may wait for a lost node, so that only its neighbours can fail."""
+    return sized("db", cpu, kind="StatefulSet")
+
+
+OLD = stored(database(100))
+DUMP = [worker("n1", 1000, "a"), worker("n2", 1000, "b"), OLD, *pods_of(OLD, "n1"), *operated("broker", 500, "n2")]
+
+
+@pytest.mark.parametrize("words", [LOST, "check --event=zone-lost"])
+@pytest.mark.parametrize(("cpu", "code"), [(600, 1), (500, 0)])
+def test_the_pods_that_stay_have_the_new_size(words, cpu, code):
+    """They leave less capacity for the pod of an operator."""
+    assert run_on(words, database(cpu), nodes=DUMP).code == code
+
+
+@pytest.mark.parametrize(("size", "verdict"), [(1000, "REFUTED"), (1200, "PROVED")])
+def test_a_pod_that_outgrows_its_node_takes_capacity_elsewhere(size, verdict):
+    """Its successor fits only on the spare node, which another workload needs after a loss."""
+    web = sized("web", 500)
+    dump = [*workers(400, 600, size), *pods_of(OLD, "n1"), *pods_of(web, "n2")]
+
+    assert verdicts_of(run_on(LOST, web, database(700), nodes=dump))["web"] == verdict
+
+
+@pytest.mark.parametrize(("cpu", "code"), [(700, 3), (400, 0)])
+def test_a_pod_with_a_volume_that_outgrows_its_node_has_no_answer(cpu, code):
+    """The dump does not show where its successor would run."""
+    volumes = [{"name": "data", "persistentVolumeClaim": {"claimName": "data-db-0"}}]
+    dump = [*workers(400, 1000), *pods_of(OLD, "n1", volumes=volumes)]
+
+    assert run_on(LOST, database(cpu), nodes=dump).code == code
+
+
+@pytest.mark.parametrize(("mode", "code"), [("Off", 1), ("Recreate", 0)])
+def test_a_vertical_autoscaler_keeps_the_running_size(mode, code):
+    """It has lowered the requests, and would lower them again."""
+    spec = {"targetRef": {"kind": "StatefulSet", "name": "db"}, "updatePolicy": {"updateMode": mode}}
+    autoscaler = thing("VerticalPodAutoscaler", "db", "autoscaling.k8s.io/v1", spec=spec)
+
+    assert run_on(LOST, database(600), autoscaler, nodes=DUMP).code == code
