@@ -14,15 +14,14 @@ from clusterproof.wording import dashed, series
 
 def has_one_node(plan: EventPlan) -> bool:
     """Whether the user has described a cluster of one node."""
-    given = plan.whole.request
-    return bool(given.nodes or given.cluster) and len(plan.whole.inputs.topology.nodes) == 1
+    return plan.has_described_nodes and len(plan.whole.inputs.topology.nodes) == 1
 
 
 def named_only_node(plan: EventPlan) -> str:
     """The only node that is up, if the user asks for its loss by name, and not just for all events; else empty."""
     whole = plan.whole
     up = [each.name for each in whole.inputs.topology.nodes if each.name not in whole.present.dead_nodes]
-    is_given = whole.request.nodes or whole.request.cluster or "workers" in whole.request.settings
+    is_given = plan.has_described_nodes or "workers" in whole.request.settings
     is_named = is_given and WORKER_LOST in map(dashed, plan.request.events)
     return up[0] if is_named and len(up) == 1 else ""
 

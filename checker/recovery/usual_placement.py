@@ -71,6 +71,7 @@ class _Comparison:
     """Plays the event of a counterexample from several placements."""
 
     cluster: WrittenCluster
+    _groups: dict[CellKey, WrittenGroup | None] = field(init=False, factory=dict)
     _known: dict[tuple[CellKey, str], bool | None] = field(init=False, factory=dict)
 
     def is_unusual(self, trace: Trace) -> bool:
@@ -85,7 +86,9 @@ class _Comparison:
         if is_real or len(trace.events) != 1 or not (trace.cells and trace.states):
             return False
         cell = trace.cells[0]
-        if (written := self._group_of(cell)) is None or self._recovers(written, cell, USUAL) is not True:
+        if cell not in self._groups:
+            self._groups[cell] = self._group_of(cell)
+        if (written := self._groups[cell]) is None or self._recovers(written, cell, USUAL) is not True:
             return False
         pools = pod_pools(written.group.constants)
         if any(whole.dumped.of_workload.get(each.name) for each in pools) and not self._recovers(written, cell, DUMP):

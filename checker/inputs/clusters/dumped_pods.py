@@ -196,8 +196,7 @@ def as_described(topology: api.Topology) -> api.Topology:
 def as_other_pods(pods: Iterable[PodStatus], workload: str = "") -> Iterator[tuple[str, OtherPod]]:
     """Each pod with its node. workload: their name in the model, if they have one."""
     for pod in pods:
-        kind, namespace, name = ("Pod", pod.namespace, pod.name) if pod.is_mirror else pod.workload
-        owner = workload or str(Ref(kind, name, namespace))
+        owner = workload or str(Ref("Pod", pod.name, pod.namespace) if pod.is_mirror else pod.workload_ref)
         yield pod.node, OtherPod(workload=owner, requests=pod.requests, is_static=pod.is_mirror)
 
 

@@ -59,8 +59,7 @@ def explained_objects(applied: Sequence[Manifests]) -> frozenset[str]:
     supply = _Supply(applied)
     pods = [(each.owner, each.template.spec) for manifests in applied for each in pod_origins(manifests)]
     absent = {ref for owner, spec in pods for ref in named_by(spec, owner.namespace) if ref not in supply.written}
-    active = (pod.workload for each in applied for pod in each.status.pods if pod.is_active)
-    running = {Ref(kind, name, namespace) for kind, namespace, name in active}
+    running = {pod.workload_ref for each in applied for pod in each.status.pods if pod.is_active}
     running -= {ref for ref, each in supply.written.items() if not each.is_stored}  # it may name a new account
     # Admission refuses a pod without its account. Source: plugin/pkg/admission/serviceaccount
     accounts = (account_of(spec, owner.namespace) for owner, spec in pods if owner in running)
