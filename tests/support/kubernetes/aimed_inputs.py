@@ -10,6 +10,7 @@ from pathlib import Path
 from attrs import frozen
 from support.kubernetes import builder
 from support.kubernetes.builder import ZONE, Object, apart, budget, quota, spread, thing, with_metadata
+from support.kubernetes.checked_dumps import stored
 from support.kubernetes.tight_clusters import (
     PENDING,
     Asked,
@@ -239,7 +240,7 @@ _WAY_BACK = {
         Asked(
             ROLLOUT,
             [
-                sized("web", 800, strategy=NO_SURGE),
+                stored(sized("web", 800, strategy=NO_SURGE)),
                 pod_of(sized("web", 300), "n1"),
                 *running("api", 600, "n1", "n2", strategy=NO_SURGE),
                 *TWO,
