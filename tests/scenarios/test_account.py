@@ -16,6 +16,7 @@ from support.kubernetes.builder import (
     quota,
     service,
     thing,
+    webhook,
     with_metadata,
 )
 from support.kubernetes.checked_dumps import stored
@@ -164,6 +165,15 @@ def test_running_pods_do_not_answer_for_fewer_replicas():
     dump = [*workers(4000, 4000), *running("web", 100, "n1", "n2", "n2")]
 
     assert [run_on(UPGRADE, sized("web", 100, n), budget(minAvailable=1), nodes=dump).code for n in (1, 2)] == [3, 0]
+
+
+@pytest.mark.parametrize(("replicas", "policy", "code"), [(1, "Fail", 3), (2, "Fail", 0), (1, "Ignore", 0)])
+def test_a_pod_that_the_manifest_removes_saves_no_webhook(replicas, policy, code):
+    """After the loss of its only pod, the webhook would refuse the replacement."""
+    dump = [*workers(4000, 4000, 4000), *running("web", 100, "n1", "n2", pod=apart("web"))]
+    objects = sized("web", 100, replicas, pod=apart("web")), service("web"), webhook(failurePolicy=policy)
+
+    assert run_on(LOST, *objects, nodes=dump).code == code
 
 
 def test_an_unselected_pod_on_a_dead_node_needs_no_answer():

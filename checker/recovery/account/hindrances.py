@@ -44,6 +44,17 @@ def hindrance_entries(plan: EventPlan, inputs: Inputs) -> Iterator[Entry]:
                 yield hindrances.answered(Entry(str(ref), event), read.get(ref))
 
 
+def shrinking_rows(whole: WholeCluster, manifests: api.Manifests) -> dict[str, int]:
+    """The written replicas of the rows that are searched with more, because more run now and no autoscaler says so."""
+    scaled, searched = scalers(manifests), _searched_sizes(whole)
+    fewer = ((name, size) for name, size in written_replicas(manifests).items() if size < searched.get(name, 0))
+    return {name: size for name, size in fewer if name not in scaled and whole.has_row(name)}
+
+
+def _searched_sizes(whole: WholeCluster) -> dict[str, int]:
+    return {full_name(each): replicas_of(each) or 0 for each in workloads_of(whole.described.applied[0])}
+
+
 @frozen(eq=False)
 class _Hindrances:
     """Finds the answer of one entry at a time."""
@@ -86,10 +97,12 @@ class _Hindrances:
 
     def _blocks_after_shrinking(self, budget: api.PodDisruptionBudget, owners: Sequence[str]) -> bool:
         """The searches give a workload as many pods as run now, even if its manifest asks for fewer."""
-        searched = sum(self._searched_sizes.get(name, 0) for name in owners)
-        written = sum(self._written_sizes.get(name, self._searched_sizes.get(name, 0)) for name in owners)
+        if self._shrinking.keys().isdisjoint(owners):
+            return False
+        sizes = _searched_sizes(self.whole) | self._shrinking
+        written = sum(sizes.get(name, 0) for name in owners)
         _, needed = get_expected_pod_count(budget.min_available, budget.max_unavailable, written, written)
-        return 0 < written < searched and needed >= written
+        return 0 < written <= needed
 
     def _filled_by_unknown_pods(self, quota: ResourceQuota, event: Effects) -> str:
         """The key by which a quota may refuse a new pod, although it would not in the model; empty if there is none."""
@@ -111,14 +124,8 @@ class _Hindrances:
         return covered_by_budgets(self.manifests)
 
     @cached_property
-    def _searched_sizes(self) -> dict[str, int]:
-        return {full_name(each): replicas_of(each) or 0 for each in workloads_of(self.whole.described.applied[0])}
-
-    @cached_property
-    def _written_sizes(self) -> dict[str, int]:
-        """Those of the rows that no autoscaler changes."""
-        scaled, written = scalers(self.manifests), written_replicas(self.manifests)
-        return {name: size for name, size in written.items() if name not in scaled and self.whole.has_row(name)}
+    def _shrinking(self) -> dict[str, int]:
+        return shrinking_rows(self.whole, self.manifests)
 
     @cached_property
     def _admitted(self) -> list[Workload]:

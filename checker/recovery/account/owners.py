@@ -8,25 +8,29 @@ import attrs
 from clusterproof.checker.inputs.clusters.facts.other_owners import other_owners
 from clusterproof.checker.inputs.clusters.inputs import Inputs
 from clusterproof.checker.inputs.clusters.present.owners import listed_pods, own_and_other_pods
+from clusterproof.checker.recovery.account.hindrances import shrinking_rows
 from clusterproof.checker.recovery.capacity.losses import CountedEvent
 from clusterproof.checker.recovery.cells import cells_of
 from clusterproof.checker.recovery.plan import EventPlan
 from clusterproof.checker.recovery.questions import UNASKED_KINDS, asked_events, effects_of, why_no_rollout
+from clusterproof.checker.recovery.room.counting import needs_in
 from clusterproof.checker.recovery.spared_nodes import has_one_node, named_only_node
 from clusterproof.checker.results.account import AnsweredBy, Entry, Exemption
 from clusterproof.checker.results.cell import CellKey
 from clusterproof.data_classes import frozen
-from clusterproof.groups import grouped
+from clusterproof.groups import grouped, reachable
 from clusterproof.models.kubernetes.api import Manifests
 from clusterproof.models.kubernetes.api.manifests import WORKLOAD_KINDS
 from clusterproof.models.kubernetes.api.refs import Ref
 from clusterproof.models.kubernetes.api.status import PodStatus
+from clusterproof.models.kubernetes.components.effects import Effects
 from clusterproof.models.kubernetes.setup.workloads import Workload, full_name, workloads_of
 
 
 def owner_entries(plan: EventPlan, inputs: Inputs) -> Iterator[Entry]:
     """Each owner with each asked event. plan: before any selection. inputs: as they were read."""
-    manifests, owners = inputs.applied[0], _Owners(plan)
+    manifests = inputs.applied[0]
+    owners = _Owners(plan, manifests)
     read = {str(Ref.to(each)) for each in manifests.of_kinds(*WORKLOAD_KINDS)}
     _, others = own_and_other_pods(manifests, listed_pods(manifests, inputs.topology))
     running = grouped((str(each.workload_ref), each) for each in others if each.is_active and not each.is_mirror)
@@ -63,6 +67,7 @@ class _Owners:
     """Finds the answer of one entry at a time."""
 
     plan: EventPlan
+    manifests: Manifests
 
     def of_workload(self, entry: Entry) -> Entry:
         """The entry of a workload that was read."""
@@ -73,15 +78,22 @@ class _Owners:
             return attrs.evolve(entry, answer=Exemption.BARE_POD if kind == "Pod" else Exemption.JOB)
         if effects.loses_a_worker and has_one_node(self.plan) and not named_only_node(self.plan):
             return attrs.evolve(entry, answer=Exemption.ONLY_NODE)
-        node = self.plan.whole.dumped.outgrown.get(entry.about)
-        if node and (effects.takes_a_worker or effects.loses_a_zone):
-            why = f"its manifest requests more than {node} has left, and its pod there may be unable to move"
-            return attrs.evolve(entry, why=why)
         if (entry.about, entry.event) in self._cells:
+            if why := self._why_unlike_its_manifest(entry.about, effects):
+                return attrs.evolve(entry, why=why)
             return attrs.evolve(entry, answer=AnsweredBy.VERDICT)
         if effects.rolls_out and (why := why_no_rollout(self._workloads[entry.about])):
             return attrs.evolve(entry, answer=Exemption.NO_ROLLOUT, why=why)
         return attrs.evolve(entry, why="no search has that workload")
+
+    def _why_unlike_its_manifest(self, workload: str, effects: Effects) -> str:
+        """Why a verdict on the running pods may not hold once the manifest is applied; empty if nothing shows that."""
+        node = self.plan.whole.dumped.outgrown.get(workload)
+        if node and (effects.takes_a_worker or effects.loses_a_zone):
+            return f"its manifest requests more than {node} has left, and its pod there may be unable to move"
+        if workload in self._shrinking_servers and not effects.keeps_pods:
+            return "its new pods need its running ones, and its manifest has fewer replicas than run now"
+        return ""
 
     def of_pods(self, entry: Entry, pods: Sequence[PodStatus]) -> Entry:
         """The entry of an owner that only its pods show."""
@@ -111,6 +123,13 @@ class _Owners:
         if not effects.drains and any(entry.about in each.loss.waiting for each in counted.losses):
             return attrs.evolve(entry, answer=otherwise if otherwise is AnsweredBy.SELECTION else Exemption.MAY_WAIT)
         return attrs.evolve(entry, answer=AnsweredBy.CAPACITY)
+
+    @cached_property
+    def _shrinking_servers(self) -> set[str]:
+        """The rows that need themselves, as through a webhook. A search may be saved by a pod that will be gone."""
+        shrinking = [name for name, size in shrinking_rows(self.plan.whole, self.manifests).items() if size]
+        needs = needs_in(self.plan.whole, self.plan.load().scope) if shrinking else {}
+        return {name for name in shrinking if name in reachable(needs, *needs.get(name, ()))}
 
     @cached_property
     def _cells(self) -> set[CellKey]:
