@@ -77,6 +77,14 @@ def pytest_configure(config: pytest.Config) -> None:
         os.environ[SEED_VARIABLE] = str(secrets.randbits(31))
 
 
+@pytest.hookimpl(optionalhook=True)
+def pytest_xdist_setupnodes(config: pytest.Config) -> None:
+    """With -n, one process runs all tests of a file, which share their costly set-up. The files keep our order."""
+    if config.option.dist == "load":
+        config.option.dist = "loadfile"
+    config.option.loadscopereorder = False
+
+
 def pytest_report_header() -> list[str]:
     """Say how to draw the same cases again, also for a run that never ends."""
     profile = settings.get_current_profile_name()

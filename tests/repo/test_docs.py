@@ -251,6 +251,9 @@ def test_pages_do_what_they_say(checkout: Checkout, reader: Reader, page: str) -
         pytest.skip("needs helm on the PATH")
     if page.startswith(EXAMPLES):
         reader.copy((checkout.root / page).parent)
+    elif page == "README.md":  # its reader is in a checkout, and has installed no plugin of pytest but ours
+        shutil.copy(checkout.root / "pyproject.toml", reader.directory)
+        reader.environment["PYTEST_ADDOPTS"] = "-p no:xdist -p no:cov"
 
     assert reader.follow(checkout.root / page) == []
 
