@@ -4,7 +4,7 @@ import pytest
 from support.harness.commands import run_on
 from support.kubernetes.builder import thing
 from support.kubernetes.checked_dumps import stored, verdicts_of
-from support.kubernetes.tight_clusters import operated, pods_of, sized, worker, workers
+from support.kubernetes.tight_clusters import container, operated, pods_of, sized, worker, workers
 
 pytestmark = [pytest.mark.slow, pytest.mark.usefixtures("in_empty_folder")]
 
@@ -52,3 +52,13 @@ def test_a_vertical_autoscaler_keeps_the_running_size(mode, code):
     autoscaler = thing("VerticalPodAutoscaler", "db", "autoscaling.k8s.io/v1", spec=spec)
 
     assert run_on(LOST, database(600), autoscaler, nodes=DUMP).code == code
+
+
+@pytest.mark.parametrize(("cpu", "code"), [(450, 1), (100, 0)])
+def test_an_injected_container_does_not_add_to_an_init_container(cpu, code):
+    """They never run at the same time, so an unchanged manifest raises nothing."""
+    pod = {"initContainers": [container("restore", 500)]}
+    pods = pods_of(OLD, "n1", containers=[container("db", 100), container("proxy", 100)], **pod)
+    dump = [*workers(1000, 1000), *pods, *operated("broker", 500, "n2")]
+
+    assert run_on(LOST, sized("db", cpu, kind="StatefulSet", pod=pod), nodes=dump).code == code

@@ -65,5 +65,5 @@ def _written_sizes(manifests: api.Manifests, present: Present) -> Iterator[tuple
         name, identity = full_name(workload), identity_of(workload)
         owners = Ref.to(workload), Ref.to(manifests.made.get(identity, workload))
         if kept.isdisjoint(owners) and identity not in manifests.status.workloads:
-            spec = present.workloads[name].successor.with_sidecars_as_overhead(template_of(workload).spec)
+            spec = present.workloads[name].successor.with_containers(template_of(workload).spec)
             yield name, Counter(pod_requests(spec))
