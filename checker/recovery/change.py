@@ -87,10 +87,14 @@ class EarlierVersion:
         keys = GroupKeys(plan)
         changed, drains = {each for each in plan.groups if keys.of(each) not in known}, SharedDrains(plan=plan)
         holding = [name for each in drains.holders(changed) for name in each.workloads]
+        # No key has what only the account knows, such as fewer replicas than run now. It ignores unsearched events.
+        reopened = {event for _, event in _open_entries(plan) - _open_entries(old_plan)}
 
         def is_changed(group: WorkloadGroup, question: Question) -> bool:
             """A changed group may also hold up the drain that another group, or one of its servers, waits for."""
             if group.loses_a_zone:  # no key has the places of the pods, or the room that the other groups take
+                return True
+            if question.event in reopened:
                 return True
             needed = (group, *(each.server for each in group.guards))
             return group in changed or (
@@ -122,3 +126,7 @@ class EarlierVersion:
             subject = with_time_left(subject, subject.request.all_bounds(), Preparation(started=progress.started))
             earlier = check_events(subject, attrs.evolve(check, stop_at_first=False, checkpoints=None), progress)
             return findings_of(earlier, subject)
+
+
+def _open_entries(plan: EventPlan) -> set[tuple[str, str]]:
+    return {(each.about, each.event) for each in plan.account if each.answer is None}

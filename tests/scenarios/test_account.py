@@ -2,12 +2,15 @@
 
 from __future__ import annotations
 
+from pathlib import Path
+
 import attrs
 import pytest
 from support.harness.commands import run_command, run_on
 from support.kubernetes import dumps
 from support.kubernetes.builder import (
     apart,
+    as_text,
     budget,
     claim,
     disk,
@@ -174,6 +177,17 @@ def test_a_pod_that_the_manifest_removes_saves_no_webhook(replicas, policy, code
     objects = sized("web", 100, replicas, pod=apart("web")), service("web"), webhook(failurePolicy=policy)
 
     assert run_on(LOST, *objects, nodes=dump).code == code
+
+
+@pytest.mark.parametrize(("before", "after", "code"), [(2, 1, 3), (1, 2, 0), (1, 1, 0)])
+@pytest.mark.parametrize(("words", "other"), [(LOST, webhook(failurePolicy="Fail")), (UPGRADE, budget(minAvailable=1))])
+def test_a_change_that_opens_an_entry_has_no_answer(words, other, before, after, code):
+    """The searches of both versions are equal, because they have the pods that run now."""
+    dump = [*workers(4000, 4000, 4000), *running("web", 100, "n1", "n2", pod=apart("web"))]
+    old, new = ((sized("web", 100, n, pod=apart("web")), service("web"), other) for n in (before, after))
+    Path("old.yaml").write_text(as_text(*old))
+
+    assert run_on(f"{words} --from=old.yaml", *new, nodes=dump).code == code
 
 
 def test_an_unselected_pod_on_a_dead_node_needs_no_answer():
