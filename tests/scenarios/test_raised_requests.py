@@ -45,6 +45,15 @@ def test_a_pod_with_a_volume_that_outgrows_its_node_has_no_answer(cpu, code):
     assert run_on(LOST, database(cpu), nodes=dump).code == code
 
 
+@pytest.mark.parametrize(("cpu", "code"), [(700, 3), (400, 0)])
+def test_selecting_a_neighbour_hides_no_pod_that_outgrows_its_node(cpu, code):
+    """The successor of that pod may take the capacity that the neighbour needs."""
+    volumes, web = [{"name": "data", "persistentVolumeClaim": {"claimName": "data-db-0"}}], sized("web", 500)
+    dump = [*workers(400, 600, 1000), *pods_of(OLD, "n1", volumes=volumes), *pods_of(web, "n2")]
+
+    assert run_on(f"{LOST} --workload=web", web, database(cpu), nodes=dump).code == code
+
+
 @pytest.mark.parametrize(("mode", "code"), [("Off", 1), ("Recreate", 0)])
 def test_a_vertical_autoscaler_keeps_the_running_size(mode, code):
     """It has lowered the requests, and would lower them again."""
