@@ -193,8 +193,9 @@ def adds_note(s: Desk) -> None:
 
 
 @pytest.mark.parametrize(("is_fault", "verdict"), [(True, Verdict.REFUTED), (False, Verdict.UNDETERMINED)])
-def test_a_larger_pool_is_no_way_out_for_a_fault(check: Any, is_fault: bool, verdict: Verdict) -> None:
-    """A step that finds no free id leaves a deadlock open, unless it is a fault."""
+def test_a_larger_pool_is_no_way_out_for_a_fault(check, is_fault, verdict, monkeypatch):
+    """For the engines and the kernel, a step that finds no free id leaves a deadlock open, unless it is a fault."""
+    monkeypatch.setattr("clusterproof.checker.check.complete.needs_kernel", lambda *_: True)
     clerk = Component("clerk")
     adds = clerk.fault(adds_note) if is_fault else clerk.action(adds_note)
     full = Desk(notes=Table(("a",), {"a": Note()}))

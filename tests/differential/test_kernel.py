@@ -91,10 +91,10 @@ def test_objects_are_moved_in_the_same_way() -> None:
     assert compared >= minimum(15)
 
 
-def kernels_verdicts(system: System[Any]) -> dict[str, bool] | None:
+def kernels_verdicts(semantics: Semantics) -> dict[str, bool] | None:
     """Return whether each property holds, or None for a system that is too large."""
-    obligations = [Obligation(prop) for prop in system.properties]
-    graph = Graph(Semantics(system), obligations)
+    obligations = [Obligation(prop) for prop in semantics.system.properties]
+    graph = Graph(semantics, obligations)
     if not graph.search(lambda: len(graph.visited) > 60, early=True) or any(node.error for node in graph.visited):
         return None
     verdicts = Verdicts(graph, early=True)
@@ -111,9 +111,12 @@ def verdicts_of(system: System[Any], **options: Any) -> dict[str, Verdict | None
 def test_the_verdicts_are_the_same() -> None:
     """The kernel and the engines agree on all kinds of properties, and each kind gets both verdicts."""
     seen = set()
-    for seed in seeds(30, 8, 9, 12, 19):  # the named ones have the rare verdicts
+    for seed in seeds(30, 8, 9, 12, 19, 239024858):  # the named ones have the rare verdicts, and an urgent renewal
         system = attrs.evolve(service(seed, actions=3), timing="timed" if seed % 4 else "untimed")
-        if (holds := kernels_verdicts(system)) is not None:
+        semantics = Semantics(system)
+        if (holds := kernels_verdicts(semantics)) is not None:
+            if semantics.urgent_renewals:  # a check relies on the kernel to notice these, and then lets the clock tick
+                system = attrs.evolve(system, timing="ticks")
             for engine in ("reference", "learned")[: 1 + seed % 2]:
                 for name, verdict in verdicts_of(system, engine=engine).items():
                     assert (verdict is not Verdict.REFUTED) == holds[name], (seed, engine, name)
