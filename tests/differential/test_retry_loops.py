@@ -8,6 +8,7 @@ from support.harness.effort import seeds
 from support.systems.retries import random_retries
 
 from clusterproof.checker.explore import explore_system
+from clusterproof.checker.kernel.steps import Semantics
 from clusterproof.checker.results.verdict import Verdict
 from clusterproof.fairness import Fairness
 
@@ -19,7 +20,8 @@ def disagreements(engine: str, *more_seeds: int, has_neighbour: bool = False) ->
     return [
         (seed, name)
         for seed in seeds(10 if has_neighbour else 40, *more_seeds)
-        if (holds := kernels_verdicts(system := random_retries(seed, has_neighbour=has_neighbour))) is not None
+        for system in [random_retries(seed, has_neighbour=has_neighbour)]
+        if (holds := kernels_verdicts(Semantics(system))) is not None
         for name, verdict in verdicts_of(system, engine=engine, audit=False).items()
         if (verdict is not Verdict.REFUTED) != holds[name]
     ]
