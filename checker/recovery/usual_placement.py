@@ -5,7 +5,7 @@ The scheduler may choose any node that fits, so such a finding stays REFUTED.
 
 from __future__ import annotations
 
-from collections.abc import Callable
+from collections.abc import Callable, Sequence
 from contextlib import suppress
 
 import attrs
@@ -73,6 +73,8 @@ class _Comparison:
     cluster: WrittenCluster
     _groups: dict[CellKey, WrittenGroup | None] = field(init=False, factory=dict)
     _known: dict[tuple[CellKey, str], bool | None] = field(init=False, factory=dict)
+    _too_many: set[tuple[frozenset[str], str]] = field(init=False, factory=set)
+    """The workloads and settings whose placements could not be listed. That is costly, and the same for each event."""
 
     def is_unusual(self, trace: Trace) -> bool:
         """Whether the same simulations fail in its placement, but pass in all usual ones and in that of a dump.
@@ -105,11 +107,16 @@ class _Comparison:
         return written if _has_all_that_scores_read(EventPlan.of(self.cluster.subject), written.group) else None
 
     def _recovers(self, written: WrittenGroup, cell: CellKey, placement: str) -> bool | None:
-        if (cell, placement) not in self._known:
+        deployment = frozenset(written.group.workloads), placement
+        if (cell, placement) not in self._known and deployment not in self._too_many:
             questions = tuple(each for each in written.group.questions if cell in written.cells_of(each))
             plan = written.plan.altered({PLACEMENT: placement, OWN_NODES: "off"})
-            self._known[cell, placement] = _recovers_everywhere(plan, attrs.evolve(written.group, questions=questions))
-        return self._known[cell, placement]
+            subject = _in_all_placements(plan, attrs.evolve(written.group, questions=questions))
+            if subject is None:
+                self._too_many.add(deployment)
+            else:
+                self._known[cell, placement] = _recovers_everywhere(subject, questions)
+        return self._known.get((cell, placement))
 
 
 def _has_all_that_scores_read(plan: EventPlan, group: WorkloadGroup) -> bool:
@@ -135,16 +142,21 @@ def _first_nodes(trace: Trace, pool: PodPool) -> list[str]:
     return [node for p in pool.pods if (node := trace.states[0].get(f"pods[{p}].node"))]
 
 
-def _recovers_everywhere(plan: EventPlan, group: WorkloadGroup) -> bool | None:
-    """Whether all questions pass in each placement that the settings give; None if these are too many or too large."""
+def _in_all_placements(plan: EventPlan, group: WorkloadGroup) -> Subject | None:
+    """The group in each placement that the settings give; None if these are too many."""
     preparation = attrs.evolve(within_the_allowance(), first_only=False)
     all_of = deployed(plan, group, preparation)
     if all_of is None or preparation.cut or len(all_of.subject.system.initial_states) >= MAX_PLACEMENTS:
         return None
-    subject, steps = all_of.subject, 0
+    return all_of.subject
+
+
+def _recovers_everywhere(subject: Subject, questions: Sequence[Question]) -> bool | None:
+    """Whether all questions pass from each initial state; None if the runs are too large."""
+    steps = 0
     for state in subject.system.initial_states:
         simulation = Simulation(attrs.evolve(subject, system=attrs.evolve(subject.system, initial=state)))
-        for question in group.questions:
+        for question in questions:
             for move in moves_on_each_worker(question, simulation.player()):
                 if simulation.broken_by(Scenario((move,))):
                     return False
