@@ -10,6 +10,7 @@ import attrs
 import numpy as np
 import pytest
 from differential import alias_programs, statement_programs
+from differential.test_engines import answer_facts
 from differential.test_kernel import row_of
 from differential.test_plain_python import system_of
 from support.harness.cuts import cutting_early
@@ -17,12 +18,14 @@ from support.harness.effort import minimum, seeds
 from support.strategies.services import service
 
 from clusterproof import Bounds, SpecError, System, always
-from clusterproof.checker.check import check_system
+from clusterproof.checker.check.selection import instances_of, selected
 from clusterproof.checker.kernel.steps import Semantics
+from clusterproof.checker.search.engines.choice import ENGINES
 from clusterproof.checker.search.engines.learned.learning.cuts import FAILED, Cuts
 from clusterproof.checker.search.engines.learned.learning.learner import Learner
 from clusterproof.checker.search.engines.learned.pieces import cache
 from clusterproof.checker.search.engines.learned.trees.effects import END, FIRST
+from clusterproof.checker.search.replay.replay import replay_steps
 from clusterproof.checker.search.shared.monitor import Finding
 from clusterproof.checker.search.shared.options import Options
 from clusterproof.errors import UserCodeError
@@ -124,16 +127,19 @@ def test_objects_are_moved_between_statements() -> None:
 
 
 def facts(system: System[Any], engine: str) -> object:
-    result = check_system(system, engine=engine, bounds=Bounds(depth=6), symmetry=False)
-    verdicts = [(one.name, one.verdict, [len(trace.states) for trace in one.traces]) for one in result.properties]
-    return result.states, result.transitions, verdicts
+    """The engines' own paths are compared, because a trace leaves out some steps of the clock."""
+    compiled, options = Compiled(system), Options(bounds=Bounds(depth=6), symmetry=False)
+    run = ENGINES[engine](compiled, instances_of(compiled, selected(system, None)), options)
+    for shown in (each for answer in run.answers for each in answer.counterexamples):
+        replay_steps(compiled, shown.path.rows[0], shown.path.steps, shown.path.rows)
+    return run.states, run.transitions, [*map(answer_facts, run.answers)]
 
 
 @pytest.mark.parametrize("timing", ["timed", "untimed"])
 def test_searches_are_the_same(timing: str, monkeypatch: pytest.MonkeyPatch) -> None:
     """With timers, budgets, serial numbers and all kinds of properties, also if the cache is often emptied."""
     monkeypatch.setattr(cache, "MAX_ENTRIES", 40)
-    for seed in seeds(8):
+    for seed in seeds(8, 963987368):  # for the named one, the engines let the clock advance at different steps
         system = attrs.evolve(service(seed, actions=6), timing=timing)
         with cutting_early(compared_every=2 + seed * 1000):
             assert facts(system, "learned") == facts(system, "reference"), seed
