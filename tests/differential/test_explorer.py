@@ -9,10 +9,10 @@ from typing import Any
 import attrs
 import pytest
 from attrs import frozen
-from hypothesis import HealthCheck, given, settings
+from hypothesis import HealthCheck, given, seed, settings
 from hypothesis import strategies as st
 from planted.systems import outage_with_lost_node, rollout
-from support.harness.effort import for_drawn, minimum, scaled
+from support.harness.effort import fixed, scaled
 from support.strategies.table_systems import Alarm, Cell, Cells, Table, properties_of, system_of, tables
 from support.systems.small import at_most_one_thing, box, lease, nobody_notices, shop, two_claims
 
@@ -119,17 +119,14 @@ def test_timed_samples_agree_with_the_whole(table: Table, number: int) -> None:
 def test_what_is_there_is_found(timed: bool) -> None:
     """A dozen kinds of random walks find 99 percent of what the reference engine refutes or witnesses.
 
-    In 560 timed systems they missed 5 of 1,624 such properties, and in untimed systems none.
+    In 560 timed systems they missed 5 of 1,624 such properties. The systems of this test are fixed, because among so
+    few, one such miss would already be more than 1 percent.
     """
     there = found = 0
 
-    @for_drawn(
-        8,
-        tables(timed=timed),
-        st.integers(0, 2**32 - 1),
-        fixed_seed=1,
-        suppress_health_check=NESTED.suppress_health_check,
-    )
+    @seed(1)
+    @fixed(8, suppress_health_check=NESTED.suppress_health_check)
+    @given(tables(timed=timed), st.integers(0, 2**32 - 1))
     def count(table: Table, number: int) -> None:
         nonlocal there, found
         more_there, more_found = compare(table, number)
@@ -137,7 +134,7 @@ def test_what_is_there_is_found(timed: bool) -> None:
 
     count()
 
-    assert there >= minimum(16)
+    assert there >= 16
     assert found >= 0.99 * there
 
 

@@ -6,7 +6,7 @@ import random
 from typing import Any
 
 import pytest
-from support.harness.effort import run_seed, seeds
+from support.harness.effort import seeds
 
 import clusterproof
 from clusterproof import Claims, Component, Map, System, Whenever, claim, require, state, strong, weak
@@ -17,6 +17,9 @@ from clusterproof.checker.results.verdict import Verdict
 from clusterproof.checker.search.walks.starvation import StarvationSearch
 
 pytestmark = [pytest.mark.slow, pytest.mark.usefixtures("pure_functions")]
+
+RATED = [0, 1, 2, 3]
+"""The programs on which the rate is measured. As few new ones would miss it by chance."""
 
 
 @state
@@ -81,12 +84,12 @@ def refuted(result: CheckResult) -> set[tuple[str, str]]:
     return {one.key for one in result.properties if one.verdict is Verdict.REFUTED}
 
 
-def found_and_known(chosen: list[int], examples: int | None = None) -> tuple[int, int]:
+def found_and_known(chosen: list[int]) -> tuple[int, int]:
     """Return the numbers of violations that random runs find, and that exist. Assert that they find no others."""
     found = known = 0
     for seed in chosen:
         whole = refuted(check_system(random_system(seed), audit=False))
-        sample = refuted(explore_system(random_system(seed), seed=seed, examples=examples))
+        sample = refuted(explore_system(random_system(seed), seed=seed))
         assert sample <= whole
         found += len(sample)
         known += len(whole)
@@ -94,13 +97,14 @@ def found_and_known(chosen: list[int], examples: int | None = None) -> tuple[int
 
 
 def test_nine_of_ten_violations_are_found(monkeypatch: pytest.MonkeyPatch) -> None:
-    """The fair ends of the walks alone find far fewer.
-
-    A few new programs are too small a sample for that rate, so they need only three quarters of it.
-    """
-    rate = 0.9 * 0.75 if run_seed() else 0.9
-    found, known = found_and_known(seeds(4))
+    """The fair ends of the walks alone find far fewer."""
+    found, known = found_and_known(RATED)
     monkeypatch.setattr(StarvationSearch, "after", lambda *_: [])
 
-    assert found >= rate * known
-    assert found_and_known(seeds(4))[0] < min(found, 0.9 * known)
+    assert found >= 0.9 * known > found_and_known(RATED)[0]
+
+
+@pytest.mark.parametrize("seed", seeds(4))
+def test_no_other_violation_is_found(seed):
+    """The exhaustive search confirms each violation that the random runs find."""
+    found_and_known([seed])
