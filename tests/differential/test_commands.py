@@ -184,20 +184,33 @@ def drilled(objects: Objects, event: str) -> Answer:
     return Answer.LIMITED if asks or found.rows["web"]["lacks"] else Answer.YES
 
 
-def drained(objects: Objects) -> Answer:
-    """Return the answer of `drill --drain`, with one pod on each of the first nodes."""
+def with_pods(objects: Objects, nodes: Sequence[str]) -> Objects:
+    """Return a dump in which `web` has a pod on each of these nodes."""
     spec, is_set = objects[0]["spec"], objects[0]["kind"] == "StatefulSet"
     owner = {"kind": "StatefulSet", "name": "web"} if is_set else {"kind": "ReplicaSet", "name": "web-abc"}
     owners = [{"apiVersion": "apps/v1", "uid": "1", "controller": True, **owner}]
     ready = {"phase": "Running", "conditions": [{"type": "Ready", "status": "True"}]}
     pods = (
-        thing("Pod", f"web-{n}", spec=spec["template"]["spec"] | {"nodeName": f"n{n + 1}"}, status=ready)
-        for n in range(spec["replicas"])
+        thing("Pod", f"web-{n}", spec=spec["template"]["spec"] | {"nodeName": name}, status=ready)
+        for n, name in enumerate(nodes)
     )
     owned = (
         with_metadata(each, labels={"app": "web", "pod-template-hash": "abc"}, ownerReferences=owners) for each in pods
     )
-    data = run("drill --drain=n1", [*objects, *owned], {}).data
+    return [*objects, *owned]
+
+
+def refuted_placement() -> list[str]:
+    """Return the nodes of the pods of `web` at the start of the last search's counterexample; none without one."""
+    properties = json.loads(Path("out.json").read_text())["properties"]
+    start = next((each["trace"]["states"][0] for each in properties if each["verdict"] == "REFUTED"), {})
+    return [name for field, name in start.items() if re.fullmatch(r"pods\[web-.*\]\.node", field)]
+
+
+def drained(objects: Objects) -> Answer:
+    """Return the answer of `drill --drain`, with one pod on each of the first nodes."""
+    nodes = [f"n{n + 1}" for n in range(objects[0]["spec"]["replicas"])]
+    data = run("drill --drain=n1", with_pods(objects, nodes), {}).data
     return Answer.STUCK if data["exit_code"] == 1 else Answer.NONE
 
 
@@ -212,12 +225,18 @@ def overlapped(objects: Objects) -> Answer:
 
 def agreeing_answers(objects: Objects, event: str) -> dict[str, Answer]:
     """Return the answer of each command, and fail if they contradict each other."""
+    checked = searched("check", objects, event)
+    placement = refuted_placement()
     answers = {
-        "check": searched("check", objects, event),
+        "check": checked,
         "explore": searched("explore --examples=5 --seed=1 --database=none", objects, event),
         "drill": drilled(objects, event),
         "drain": drained(objects) if event == DRAIN else Answer.NONE,
     }
+    if answers["drill"] is Answer.YES and len({*placement}) < len(placement):
+        # The drill follows the scheduler's scores, which keep replicas apart, unless a dump shows them together.
+        objects = with_pods(objects, placement)
+        answers["drill"] = drilled(objects, event)
     if answers["drill"] is Answer.STUCK:
         answers["recovery"] = recovered(objects, event)
     if Answer.NO in answers.values():
@@ -365,6 +384,14 @@ def test_only_a_declared_fact_that_matters_voids_a_proof(objects: Objects, expec
 def test_no_command_says_yes_to_an_event_that_never_ends(objects: Objects, event: str) -> None:
     """Storage and scalers also decide whether a rollout or a drain ends."""
     assert agreeing_answers(objects, event)["drill"] is Answer.STUCK
+
+
+@pytest.mark.parametrize("event", [DRAIN, LOSS])
+def test_the_drill_confirms_an_outage_in_an_unusual_placement(event):
+    """Two replicas that may share a node go down in the check, and in a drill from that placement."""
+    answers = agreeing_answers([workload(replicas=2), service()], event)
+
+    assert (answers["check"], answers["drill"]) == (Answer.NO, Answer.NO)
 
 
 def random_objects(draw: random.Random) -> Objects:
