@@ -9,6 +9,7 @@ from differential.room_comparison import Argument, Comparison
 from differential.whole_cluster import Oracle, Start
 from hypothesis import Phase, note
 from support.harness.effort import for_drawn
+from support.kubernetes.tight_clusters import PENDING
 from support.strategies.clusters.drawing import tight_cluster
 from support.strategies.clusters.parts import App, DrawnCluster, Form, Health, Node, Owner
 
@@ -43,5 +44,18 @@ def test_the_whole_cluster_begins_on_the_twin_of_a_cordoned_node(tmp_path, taken
     web = App("web", "Deployment", 1, Counter(cpu=1), {})
     other = App("other", "Deployment", 1, Counter(cpu=taken), {}, Owner.OPERATOR, pinned_to="n3", homes=["n3"])
     cluster = DrawnCluster("worker-lost", Form.DUMPED_NODES, [web, other], nodes)
+
+    assert Oracle(cluster, tmp_path).verdict(web.row, Start.SHOWN) is verdict
+
+
+@pytest.mark.slow
+@pytest.mark.parametrize(("cpu", "verdict"), [(1, Verdict.REFUTED), (2, Verdict.PROVED)])
+def test_the_whole_cluster_begins_with_a_pod_that_a_cordon_keeps_waiting(tmp_path, cpu, verdict):
+    """Beside a pod that fits only the cordoned node, a rollout ends if the open node has room for its surge."""
+    nodes = [Node(name, "a", size=Counter(cpu=size, memory=9, pods=9)) for name, size in (("n1", 6), ("n2", cpu))]
+    nodes[0].health = Health.CORDONED
+    web = App("web", "Deployment", 1, Counter(cpu=1), {}, homes=["n2"])
+    mail = App("mail", "Deployment", 2, Counter(cpu=3), {}, homes=["n1", PENDING])
+    cluster = DrawnCluster("rollout", Form.DUMP, [web, mail], nodes)
 
     assert Oracle(cluster, tmp_path).verdict(web.row, Start.SHOWN) is verdict

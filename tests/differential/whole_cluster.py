@@ -143,7 +143,16 @@ class Oracle:
                 objects += attrs.evolve(app, spread_over="", is_urgent=False).objects(**at_home)
             else:
                 objects += attrs.evolve(app, is_urgent=False).objects()
-        return self._subject(objects, [*map(_opened, self.cluster.nodes)], cause, rolled)
+        return self._subject(objects, [*map(self._opened, self.cluster.nodes)], cause, rolled)
+
+    def _opened(self, node: Node) -> Object:
+        """The node without its cordon. A label keeps it from standing for an equal open node among the placements."""
+        size = node.size.copy()
+        if node.health is not Health.OPEN and self.cluster.form is Form.DUMP:
+            # A pod that waits only because of the cordon must go on waiting.
+            size["pods"] = sum(app.homes.count(node.name) for app in self.cluster.apps)
+        manifest = attrs.evolve(node, health=Health.OPEN, size=size).manifest()
+        return builder.with_metadata(manifest, labels=manifest["metadata"]["labels"] | {"health": node.health.name})
 
     def _is_shown(self, c: Cluster) -> bool:
         """The pods that the input does not show must run, and on open nodes."""
@@ -173,12 +182,6 @@ class Oracle:
         subject = source_of(system).subject(Preparation(bounds=Bounds(states=MAX_PLACEMENT_STATES)))
         assert not subject.groups
         return subject
-
-
-def _opened(node: Node) -> Object:
-    """The node without its cordon. A label keeps it from standing for an equal open node among the placements."""
-    manifest = attrs.evolve(node, health=Health.OPEN).manifest()
-    return builder.with_metadata(manifest, labels=manifest["metadata"]["labels"] | {"health": node.health.name})
 
 
 def _starts(subject: Subject) -> Sequence[Cluster]:
