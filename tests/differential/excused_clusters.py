@@ -3,8 +3,8 @@
 from __future__ import annotations
 
 from support.kubernetes import dumps
-from support.kubernetes.builder import service, with_metadata
-from support.kubernetes.tight_clusters import Asked, in_pool, running, sized, worker, workers
+from support.kubernetes.builder import HOSTNAME, service, with_metadata
+from support.kubernetes.tight_clusters import Asked, in_pool, operated, running, sized, worker, workers
 
 _POOLS = [worker("n1", 4000, pool="a"), worker("n2", 4000, pool="b")]
 _GROWING = {"karpenter.sh/nodepool": "main"}
@@ -12,6 +12,13 @@ _GROWING = {"karpenter.sh/nodepool": "main"}
 EXCUSED = {
     "lonely-daemon": Asked(
         "worker-lost", [sized("agent", 100, kind="DaemonSet", pod=in_pool("b")), service("agent")], _POOLS
+    ),
+    "pinned-by-an-operator": Asked(
+        "worker-lost",
+        [
+            *(*workers(4000, 2000), *running("web", 100, "n2")),
+            *(*operated("api", 3000, "n1", nodeSelector={HOSTNAME: "n1"}), service("api")),
+        ],
     ),
     "full-after-a-move": Asked(
         "worker-lost",

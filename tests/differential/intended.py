@@ -91,6 +91,13 @@ class Failure:
         return {each["shown"] for each in self._cells}
 
     @property
+    def answers(self) -> set[str]:
+        """How `check` accounts for the workloads of the row, also for those without a cell."""
+        entries = (each for each in self.results.check["account"] if self.results.event in each["events"])
+        names = {each.partition("/")[2] for each in self.row["workloads"]}  # the drill replaces an unknown kind
+        return {each["answer"] for each in entries if each["object"].partition("/")[2] in names}
+
+    @property
     def limits(self) -> set[str]:
         """The codes of the limits on those cells."""
         return {limit["code"] for each in self._cells for limit in each["limits"]}
@@ -211,6 +218,11 @@ INTENDED = (
         "a DaemonSet wants no pod on a lost worker, so it lacks none, although its Service had no other",
         "lonely-daemon",
         excuses=_is_a_lost_daemon,
+    ),
+    Difference(
+        "an operator's pod may also wait for the worker that it is tied to, which check says below the table",
+        "pinned-by-an-operator",
+        excuses=lambda failure: not failure.is_stuck and not failure.words and failure.answers == {"may-wait"},
     ),
     Difference(
         "check proves the capacity only for the placement of the dump, and says so, while the drill also moves pods",
