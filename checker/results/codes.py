@@ -388,7 +388,8 @@ _CODES = (
         name="no-answer",
         rank=Rank.BROKEN,
         summary="An event has no answer",
-        explanation="The simulation reached a limit, was interrupted, or waited for another workload.",
+        explanation="A check prints the reason with the finding. In a drill, the simulation reached a limit, was "
+        "interrupted, or waited for another workload.",
         remedy="Fix what blocks the event, or drill fewer workloads.",
     ),
 )

@@ -45,6 +45,7 @@ The codes of [what a drill assumes and does not check](drill-assumptions.md) hav
 
 Each finding about a cluster has the code that a drill gives its cause, such as `multi-attach`, with or without events.
 JSON has `codes`, SARIF `properties.codes`, and JUnit the line `Code:`.
+Only checks have [`unanswered` and `only-node`](events.md#the-whole-input-gets-an-answer).
 
 A finding has several codes if several things hold its pods up.
 The codes can differ where a drill names why all pods went down, and a check why they do not come back.
