@@ -65,7 +65,7 @@ class Trials:
         cells = _cells_for_nodes(self.first, traces) if added_nodes(patches_of(traces)) else frozenset[CellKey]()
         trial = trial_of(traces, self.first, partial(self._checked, cells), self._updated)
         result = self.results.get((frozenset(trial.changes), cells))
-        if result and cells and trial.effect in (Effect.PROVED, Effect.NEW_PODS):
+        if result and cells and trial.effect.is_proof:
             return attrs.evolve(trial, reason=f"{trial.reason} {_reservations(self.first, result)}".strip())
         if result and trial.effect is Effect.UNDECIDED and self._own_bound() and StoppedBy.STATES in _stops(result):
             return attrs.evolve(trial, reason=f"{trial.reason.removesuffix('.')}. Use --try-fixes on to search further")

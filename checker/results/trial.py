@@ -24,6 +24,11 @@ class Effect(Enum):
     UNDECIDED = "not decided"
     NOT_TRIED = "not tried"
 
+    @property
+    def is_proof(self) -> bool:
+        """Whether the property is PROVED with the fixes, at least in a new installation."""
+        return self in (Effect.PROVED, Effect.NEW_PODS)
+
 
 @frozen
 class RefutedCell:

@@ -17,7 +17,6 @@ from clusterproof.checker.reports.diagnostics.findings import findings
 from clusterproof.checker.results.cell import MAY_WAIT, NOT_ASKED, UNCHANGED, WORKER_LOST, ZONE_LOST, EventCell
 from clusterproof.checker.results.property_names import CONVERGE
 from clusterproof.checker.results.trace import Trace
-from clusterproof.checker.results.trial import Effect
 from clusterproof.checker.results.verdict import Verdict
 from clusterproof.data_classes import frozen
 from clusterproof.limits import LimitKind
@@ -235,7 +234,7 @@ def shortages_json(outcome: ReportData) -> list[dict[str, Any]]:
     for finding in findings(outcome.result.properties):
         if finding.traces and (shortage := finding.traces[0].shortage):
             trials = (each.why.trial for each in finding.traces if each.why and each.why.trial)
-            cure = next((each.changes for each in trials if each.effect in (Effect.PROVED, Effect.NEW_PODS)), ())
+            cure = next((each.changes for each in trials if each.effect.is_proof), ())
             enough = [{"like": each.like, "number": each.number} for each in added_nodes(cure)]
             about = {"events": [*finding.traces[0].events], "objects": [*finding.objects]}
             found.append({**about, **attrs.asdict(shortage), "enough": enough or None})
