@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import json
 from pathlib import Path
 from typing import Any
 
@@ -71,12 +72,15 @@ def test_a_change_that_hangs_is_no_fix(monkeypatch: pytest.MonkeyPatch) -> None:
 
 
 def test_untried_patches_do_not_contradict_each_other() -> None:
-    """Of two numbers of replicas that the counterexamples of one flaw ask for, the screen has only the higher."""
+    """Of two numbers of replicas that the counterexamples of one flaw ask for, each output has only the higher."""
     asked = "explore --property=service-available --fault=crash-node --examples=20 --seed=0 --try-fixes=off"
 
-    ran = run_on(asked, workload(replicas=1), service())
+    ran = run_on(f"{asked} --html=page.html --json=out.json", workload(replicas=1), service())
 
     assert (ran.out.count("+ replicas:"), ran.out.count("+ replicas: 4")) == (1, 1)
+    for text in (Path(name).read_text(encoding="utf-8") for name in ("page.html", "out.json")):
+        assert ("replicas: 2" in text, "replicas: 4" in text) == (False, True)
+    assert len(json.loads(Path("out.json").read_text(encoding="utf-8"))["fixes"]) == 1
 
 
 def test_an_unknown_update_proves_nothing(monkeypatch: pytest.MonkeyPatch) -> None:

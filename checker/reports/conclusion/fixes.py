@@ -1,21 +1,46 @@
-"""The fixes of a check as data, for programs that apply them. docs/verdicts.md has the schema."""
+"""The fixes of a check: joined for all outputs, and as data for programs. docs/verdicts.md has the schema."""
 
 from __future__ import annotations
 
-from collections.abc import Sequence
+from collections.abc import Iterator, Sequence
 from typing import Any
 
 import attrs
 
 from clusterproof.checker.inputs.clusters.edits import edits_json
 from clusterproof.checker.reports.diagnostics.change_diffs import objects_and_secrets
-from clusterproof.checker.results.result import CheckResult, PropertyKey
+from clusterproof.checker.reports.diagnostics.findings import findings
+from clusterproof.checker.results.result import CheckResult, PropertyKey, PropertyResult
 from clusterproof.checker.results.trace import Trace
 from clusterproof.checker.results.trial import Effect, Trial
 from clusterproof.groups import grouped
 from clusterproof.models.kubernetes.api import Manifests
 from clusterproof.models.kubernetes.explain.catalogue.fix import caution_for
+from clusterproof.models.kubernetes.explain.diagnosis.combining import combined
 from clusterproof.suggested_changes import SuggestedChange
+
+
+def with_joined_patches(result: CheckResult) -> CheckResult:
+    """Untried patches of one object may contradict each other, so each finding's are joined as for a trial."""
+
+    def joined(properties: Sequence[PropertyResult]) -> tuple[PropertyResult, ...]:
+        by_id = {id(old): new for each in findings(properties) for old, new in _joined_traces(each.traces)}
+        return tuple(attrs.evolve(one, traces=tuple(by_id.get(id(e), e) for e in one.traces)) for one in properties)
+
+    return attrs.evolve(result, properties=joined(result.properties), unrecovered=joined(result.unrecovered))
+
+
+def _joined_traces(traces: Sequence[Trace]) -> Iterator[tuple[Trace, Trace]]:
+    """The traces of a finding whose advice changes, each with its replacement."""
+    untried = [(each, each.why) for each in traces if each.why and not each.why.trial]
+    changes = (SuggestedChange.of(line) for _, why in untried for line in why.change)
+    patches = [each for each in changes if each.fixes and each.object_name]
+    by_object = {each.object_name: each for each in combined([], patches)}
+    replaced: dict[str, str] = {each: by_object.get(each.object_name, each) for each in patches}
+    for trace, why in untried:
+        change = tuple(dict.fromkeys(replaced.get(line, line) for line in why.change))
+        if change != why.change:
+            yield trace, attrs.evolve(trace, why=attrs.evolve(why, change=change))
 
 
 def fixes_json(result: CheckResult, applied: Sequence[Manifests]) -> list[dict[str, Any]]:

@@ -77,7 +77,7 @@ def _of_flaw(finding: Finding, answers: Sequence[Answer], outcome: ReportData) -
         if heading != FIX:  # a diff without a heading would pass for a fix that works
             rows.append((heading, changes))
             continue
-        shown = [with_diffs(each, outcome.subject.applied) for each in _one_for_each_object(changes)]
+        shown = [with_diffs(each, outcome.subject.applied) for each in changes]
         diffs += (diff for _, own in shown for diff in own)
         is_placed = len(shown) == 1 and bool(diffs or any(each.place for each in answers))
         rows.append((FIX, [SuggestedChange.of(text).text if is_placed else str(text) for text, _ in shown]))
@@ -91,16 +91,6 @@ def _of_flaw(finding: Finding, answers: Sequence[Answer], outcome: ReportData) -
         listings=_steps(first, outcome.terminal, is_explained=bool(code)),
         keys=tuple(dict.fromkeys(FlawKey((code,), (each.about,)) for each in answers for code in each.codes)),
     )
-
-
-def _one_for_each_object(lines: Sequence[str]) -> list[str]:
-    """Untried patches of one object may contradict each other, so they are joined as they would be for a trial."""
-    from clusterproof.models.kubernetes.explain.diagnosis.combining import combined  # loads the model
-
-    patches = [each for each in map(SuggestedChange.of, lines) if each.fixes and each.object_name]
-    joined = {each.object_name: each for each in combined([], patches)}
-    replaced: dict[str, str] = {each: joined.get(each.object_name, each) for each in patches}
-    return [*dict.fromkeys(replaced.get(each, each) for each in lines)]
 
 
 def _title(finding: Finding, answers: Sequence[Answer], code: str) -> str:
