@@ -21,7 +21,7 @@ from support.kubernetes.builder import app, as_text, budget
 
 from clusterproof.checker.cli import main
 from clusterproof.checker.cli.arguments import parse
-from clusterproof.checker.reports.starter.workflow import workflow_text
+from clusterproof.checker.reports.starter.workflow import CheckStep, workflow_text
 from clusterproof.testing import PropertyFailed
 
 # check-jsonschema contains these schemas, so no network is needed.
@@ -259,7 +259,7 @@ def test_the_python_of_the_action_finds_its_library(checkout: Checkout, tmp_path
 def test_remote_parts_and_commands_give_a_valid_workflow(tmp_path: Path) -> None:
     """Both commands get --fetch on the condition that is suggested for commands, and actionlint accepts both."""
     path = tmp_path / "clusterproof.yml"
-    text = workflow_text("-f 'my k8s'", has_commands=True, has_events=True, has_remotes=True)
+    text = workflow_text("my k8s", [CheckStep(has_events=True)], has_commands=True, has_remotes=True)
     path.write_text(text.replace("# run-commands", "run-commands"))
     fetch = yaml.safe_load(text)["jobs"]["clusterproof"]["env"]["FETCH"]
 
@@ -268,6 +268,21 @@ def test_remote_parts_and_commands_give_a_valid_workflow(tmp_path: Path) -> None
         assert step["with"]["args"].endswith("-f 'my k8s' ${{ env.FETCH }}")
         assert step["with"]["run-commands"].startswith("${{ !github.event.pull_request || ")
         assert step["with"]["run-commands"].strip("${} ") in fetch
+
+
+def test_names_stay_text_in_the_workflow(tmp_path: Path) -> None:
+    """Each environment reaches `check` as it is written, and none becomes YAML, an expression or a script."""
+    names = ["eu/prod", "-v", "a: b # c", 'it\'s "$(id)"', "${{ github.token }}", "a\n- run: id", "$news", "a\u2028b"]
+    checks = [CheckStep(environment=each, has_events=False) for each in names]
+    path = tmp_path / "clusterproof.yml"
+    path.write_text(workflow_text("${{ a }}", checks, has_commands=True, has_remotes=False), encoding="utf-8")
+    texts = [each["with"]["args"] for each in steps(path)[2:-1]]
+
+    assert [parse(shlex.split(each)).environment for each in texts] == names
+    assert not any("${{" in each for each in texts)
+    assert not any(each in steps(path)[-1]["run"] for each in names)
+    if shutil.which("actionlint"):
+        assert shell(f"actionlint {path}", tmp_path).returncode == 0
 
 
 GH = """
@@ -390,3 +405,29 @@ def test_from_init_to_the_fix(checkout: Checkout, tmp_path: Path, monkeypatch: p
     commit(repository)
     codes, (comment,) = pushed(checkout, repository, sound)
     assert (codes, comment.count("clusterproof.yaml:1")) == ({"drill": 2, "check": 2}, 1)
+
+
+@pytest.mark.slow
+@needs_jq
+@pytest.mark.skipif(not shutil.which("kustomize"), reason="needs kustomize on the PATH")
+def test_a_flaw_in_the_second_overlay_fails_the_job(checkout: Checkout, tmp_path: Path) -> None:
+    """The workflow of `init` checks each environment, and its comment names the one with the flaw."""
+    repository, own = tmp_path / "shop", "overlays/staging/budget"
+    shell("git init -q shop; cd shop; mkdir -p k8s/{base,overlays/{prod,staging}}; git remote add origin .", tmp_path)
+    files = {
+        "base/web": as_text(app("web", replicas=1)),
+        "base/kustomization": "resources: [web.yaml]",
+        "overlays/prod/kustomization": "resources: [../../base]",
+        "overlays/staging/kustomization": "resources: [../../base, budget.yaml]",
+        own: as_text(budget(maxUnavailable=1)),
+    }
+    sound = commit(repository, **files)
+    assert main(["init", str(repository), "--workflow"]) == 0
+
+    commit(repository, **{own: as_text(budget(minAvailable=1))})
+    codes, (comment,) = pushed(checkout, repository, sound)
+    assert codes == {"drill": 0, "check": 0, "check_2": 1}
+    assert (comment.count("eviction-refused"), "(in staging)" in comment, "prod" in comment) == (1, True, False)
+
+    commit(repository, **{own: as_text(budget(maxUnavailable="50%"))})
+    assert pushed(checkout, repository, sound)[0] == {"drill": 0, "check": 0, "check_2": 0}

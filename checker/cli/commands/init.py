@@ -12,6 +12,9 @@ from pathlib import Path
 
 from attrs import evolve
 
+from clusterproof.checker.drill.change.reading import environments_of
+from clusterproof.checker.inputs.clusters.facts.argo_rollouts import ROLLOUTS
+from clusterproof.checker.inputs.clusters.inputs import has_selected_workloads, read_files
 from clusterproof.checker.inputs.clusters.proposal_trials import Trial, declaration_of, needs_fetch, tried, units_alone
 from clusterproof.checker.inputs.repository.environments import named
 from clusterproof.checker.inputs.repository.guessing.proposal import proposal_for
@@ -22,15 +25,17 @@ from clusterproof.checker.inputs.targets.check_file import read_check_file
 from clusterproof.checker.inputs.targets.check_file_keys import OWN_FILES
 from clusterproof.checker.inputs.targets.errors import UsageError, unknown
 from clusterproof.checker.inputs.targets.request import Request, is_number
+from clusterproof.checker.inputs.targets.resolving import expanded
 from clusterproof.checker.mistakes.unread import unread_in
 from clusterproof.checker.render.escape import printable
 from clusterproof.checker.reports.starter.check_file import MAX_COMMENTED, check_file_text
 from clusterproof.checker.reports.starter.summary import coverage_lines, obstacle_lines, source_lines
-from clusterproof.checker.reports.starter.workflow import workflow_text
+from clusterproof.checker.reports.starter.workflow import CheckStep, workflow_text
 from clusterproof.checker.reports.terminal.progress import ProgressLine
 from clusterproof.checker.stages import stage
 from clusterproof.models.kubernetes.manifests.errors import ManifestError
 from clusterproof.paths import relative_path
+from clusterproof.wording import series
 
 WORKFLOW = Path(".github", "workflows", "clusterproof.yml")
 MAX_QUESTIONS = 3
@@ -77,7 +82,9 @@ def _propose(folder: Path, options: argparse.Namespace, settings: Settings) -> N
     _say(source_lines(folder / OWN_FILES[0], trials[0], alone))
     if wants_workflow:
         has_commands = any(COMMAND in each.fields for trial in trials for each in trial.proposal.entries)
-        _write_workflow(folder, has_commands=has_commands, has_events=True, has_remotes=any(remote))
+        names = [each.proposal.environment or "default" for each in trials if each.is_usable]
+        checks = [CheckStep(environment=name if names[1:] else "", has_events=True) for name in names]
+        _write_workflow(folder, checks, has_commands=has_commands, has_remotes=any(remote))
     elif not (has_workflow or is_terminal):
         _say([f"To check each pull request on GitHub, run: {_command('init', folder)} --workflow"])
     omitted = unread_in(trials[0].manifests, trials[0].inputs.folders).omitted
@@ -86,18 +93,40 @@ def _propose(folder: Path, options: argparse.Namespace, settings: Settings) -> N
 
 def _add_workflow(folder: Path, file: Path, settings: Settings) -> None:
     """Write the workflow for a check file that exists."""
-    has_commands = has_events = has_remotes = False
+    has_commands = has_remotes = False
+    checks = [CheckStep(has_events=False)]
     with suppress(ManifestError, UsageError), _showing_progress():  # the workflow's commands will say what is wrong
-        request = read_check_file(file) or Request()
-        has_events = bool(request.events)
-        names = [name for each in request.declarations for name in each.environments]
-        requests = [request, *filter(None, (read_check_file(file, name) for name in names[1:]))]
-        declarations = [each for one in requests for each in one.declarations]
+        requests = {name: read_check_file(file, name) or Request() for name in _environments(file, settings)}
+        checks = [CheckStep(environment=name, has_events=bool(each.events)) for name, each in requests.items()]
+        declarations = [each for one in requests.values() for each in one.declarations]
         has_commands = any(source.kind == COMMAND for each in declarations for source in each.sources)
         has_remotes = any(needs_fetch(each, settings) for each in declarations)
-    _write_workflow(folder, has_commands=has_commands, has_events=has_events, has_remotes=has_remotes)
+    with _showing_progress():
+        needed = [each for each in checks if checks[1:] and not _is_empty(folder, each.environment, settings)] or checks
+    _write_workflow(folder, needed, has_commands=has_commands, has_remotes=has_remotes)
+    if empty := [each.environment for each in checks if each not in needed]:
+        _say([f"The workflow only drills {series(empty)}, where there is no workload to check."])
     if has_commands:
         _say([f"{file} has a command. The workflow fails until you uncomment `run-commands` and install the programs."])
+
+
+def _environments(file: Path, settings: Settings) -> list[str]:
+    """The names that `check` takes, or only the empty name if there is no choice."""
+    request = read_check_file(file) or Request()
+    if not request.declarations:  # the file has only answers, so the commands guess
+        request = expanded(Request(manifests=(str(file.parent),), rendering=settings))
+    names = environments_of(request)
+    return names if names[1:] else [""]
+
+
+def _is_empty(folder: Path, environment: str, settings: Settings) -> bool:
+    """Whether an environment surely has no workload, so that `check` would fail for every change."""
+    request = Request(manifests=(str(folder),), rendering=evolve(settings, environment=environment))
+    try:
+        inputs = read_files(expanded(request), ROLLOUTS, with_operators=True)
+    except (ManifestError, UsageError):
+        return False
+    return not (has_selected_workloads(inputs.applied[0]) or inputs.applied[0].omitted or inputs.errors)
 
 
 def _trials(folder: Path, wanted: str, settings: Settings) -> list[Trial]:
@@ -199,16 +228,16 @@ def _root(folder: Path) -> Path:
     return Path(relative_path(repository_of(folder.resolve()) or folder))
 
 
-def _write_workflow(folder: Path, *, has_commands: bool, has_events: bool, has_remotes: bool) -> None:
+def _write_workflow(folder: Path, checks: Sequence[CheckStep], *, has_commands: bool, has_remotes: bool) -> None:
     root = _root(folder)
     file = root / WORKFLOW
     if not file.parent.resolve().is_relative_to(root.resolve()):
         raise UsageError(f"{file.parent} is a link out of the repository, so nothing is written there")
     if os.path.lexists(file):
         raise UsageError(f"{file} already exists, and init never overwrites a file")
-    options = f"-f {shlex.quote(Path(relative_path(folder, root)).as_posix())}"
+    path = Path(relative_path(folder, root)).as_posix()
     file.parent.mkdir(parents=True, exist_ok=True)
-    _create(file, workflow_text(options, has_commands=has_commands, has_events=has_events, has_remotes=has_remotes))
+    _create(file, workflow_text(path, checks, has_commands=has_commands, has_remotes=has_remotes))
     _say(
         [
             f"Wrote {file}, which uses the action OWNER/clusterproof.",

@@ -2,6 +2,11 @@
 
 from __future__ import annotations
 
+import shlex
+from collections.abc import Sequence
+from string import Template
+
+from clusterproof.data_classes import frozen
 from clusterproof.models.kubernetes.manifests.yaml_writing import flow_text
 
 _WORKFLOW = r"""name: clusterproof
@@ -17,32 +22,27 @@ concurrency: ${{ github.workflow }}-${{ github.event.number || github.run_id }}
 jobs:
   clusterproof:
     runs-on: ubuntu-latest
-    timeout-minutes: 20
-    steps:
+    timeout-minutes: $minutes
+${fetch}    steps:
       - uses: actions/checkout@v6
       - uses: OWNER/clusterproof@main
         id: drill
         with:
-          args: drill -f .
+          $drill
           compare: true
           fail-on: breakage # overrides clusterproof.yaml
-      - uses: OWNER/clusterproof@main
-        id: check
-        if: ${{ !cancelled() }}
-        with:
-          args: check -f . --event all
-          compare: true
+$checks
       # This step posts the comment, even after a timeout. A fork cannot post, so see the job's summary there.
       - if: ${{ always() && github.event.pull_request.head.repo.full_name == github.repository }}
         env:
           GH_TOKEN: ${{ github.token }}
           NUMBER: ${{ github.event.number }}
-          CHECK: ${{ steps.check.outputs.news }}
+$news
           DRILL: ${{ steps.drill.outputs.news }}
           JOB: ${{ github.workflow }} ${{ github.job }} ${{ strategy.job-index }}
         run: |
           issues="repos/$GITHUB_REPOSITORY/issues" mark="<!-- clusterproof $(echo "$JOB" | cksum) -->" has_news=no
-          text=$(clusterproof comment --check "$CHECK" --drill "$DRILL") || has_news=yes
+          text=$(clusterproof comment $check_options --drill "$DRILL") || has_news=yes
           log="[The whole reports]($GITHUB_SERVER_URL/$GITHUB_REPOSITORY/actions/runs/$GITHUB_RUN_ID)"
           body=$(printf '%s\n\n' "$mark" "${text:-**clusterproof has no answer.**}" "$log")
           own=".[] | select(.user.type == \"Bot\" and (.body | startswith(\"$mark\"))) | .id"
@@ -50,15 +50,29 @@ jobs:
           if [ -n "$id" ]; then gh api --silent -X PATCH "$issues/comments/$id" -f body="$body"
           elif [ "$has_news" = yes ]; then gh api --silent "$issues/$NUMBER/comments" -f body="$body"; fi
 """
-"""The same text is in docs/ci.md and docs/ci/new-findings.yml."""
+"""For one environment, the result is in docs/ci.md and docs/ci/new-findings.yml.
+
+All checks are steps of one job, so that one required status check and one comment answer for all environments.
+"""
+
+_CHECK = """\
+      - uses: OWNER/clusterproof@main
+        id: $name
+        if: ${{ !cancelled() }}
+        with:
+          $args
+          compare: true"""
+
+_RENEW = "      # If your environments change, delete this file, and run `clusterproof init --workflow` again."
+
+MINUTES_PER_COMMAND = 10
 
 _IS_TRUSTED = "!github.event.pull_request || github.event.pull_request.head.repo.full_name == github.repository"
 """False only for the pull request of a fork. A push and a merge queue have no pull request."""
 
-_CONSENT = f"""\
+_CONSENT = f"""
           # A pull request could change a command, so the next line allows commands only for your own branches.
-          # run-commands: ${{{{ {_IS_TRUSTED} }}}}
-"""
+          # run-commands: ${{{{ {_IS_TRUSTED} }}}}"""
 
 _FETCH = f"""\
     env:
@@ -68,17 +82,44 @@ _FETCH = f"""\
 """It becomes a part of `args`, where the action looks for --fetch before it restores the cache of charts."""
 
 
-def workflow_text(options: str, *, has_commands: bool, has_events: bool, has_remotes: bool = False) -> str:
+@frozen(kw_only=True)
+class CheckStep:
+    """One run of `check` in the workflow."""
+
+    environment: str = ""
+    """Empty if there is no choice."""
+    has_events: bool
+    """Whether the check file names some for it."""
+
+
+def workflow_text(folder: str, checks: Sequence[CheckStep], *, has_commands: bool, has_remotes: bool) -> str:
     """A workflow for GitHub that drills and checks each change.
 
-    has_events: whether its check file names some. has_remotes: whether some parts are only read with --fetch.
+    has_remotes: whether some parts are only read with --fetch.
     """
-    text = _WORKFLOW
-    if has_remotes:
-        text = text.replace("    steps:\n", f"{_FETCH}    steps:\n")
-        options += " ${{ env.FETCH }}"
-    check = f"check {options}" if has_events else f"check {options} --event all"
-    consent = _CONSENT if has_commands else ""
-    for usual, args in (("drill -f .", f"drill {options}"), ("check -f . --event all", check)):
-        text = text.replace(f"args: {usual}\n", f"args: {flow_text(args)}\n{consent}")
-    return text
+    assert checks
+    shared = ["-f", _quoted(folder), *(["${{ env.FETCH }}"] if has_remotes else [])]
+
+    def args(command: str, *options: str) -> str:
+        return f"args: {flow_text(' '.join([command, *shared, *options]))}{_CONSENT if has_commands else ''}"
+
+    # The steps are numbered, so that the name of an environment reaches neither an expression nor a script.
+    names = ["check", *(f"check_{number}" for number in range(2, len(checks) + 1))]
+    steps = [_RENEW] if any(each.environment for each in checks) else []
+    for name, check in zip(names, checks, strict=True):
+        options = [f"--environment={_quoted(check.environment)}"] if check.environment else []
+        options += [] if check.has_events else ["--event all"]
+        steps.append(Template(_CHECK).safe_substitute(name=name, args=args("check", *options)))
+    return Template(_WORKFLOW).safe_substitute(
+        minutes=MINUTES_PER_COMMAND * (1 + len(checks)),
+        fetch=_FETCH if has_remotes else "",
+        drill=args("drill"),
+        checks="\n".join(steps),
+        news="\n".join(f"          {each.upper()}: ${{{{ steps.{each}.outputs.news }}}}" for each in names),
+        check_options=" ".join(f'--check "${each.upper()}"' for each in names),
+    )
+
+
+def _quoted(text: str) -> str:
+    """One word of `args`. GitHub evaluates an expression even in quotes, so further quotes split its opening."""
+    return shlex.quote(text).replace("${{", "$''{{")

@@ -190,7 +190,28 @@ def test_the_rule_holds_in_every_environment():
     assert OWN.read_text().count("NOT CHECKED") == 2
     assert "  staging: 1 workload; 1 part left out" in screen
     assert "  dev: commented out, because nothing can be checked" in screen
-    assert workflow_codes("--environment", "staging") == workflow_codes("--from", "HEAD") == [0, 0]
+    assert workflow_codes() == workflow_codes("--from", "HEAD") == [0, 0, 0]
+
+
+@pytest.mark.parametrize(
+    ("own", "options"),
+    [
+        ("environments: {a: {sources: [envs/prod]}}", ["--event all"]),
+        ("environments: {a: {sources: [empty]}, b: {sources: [envs/prod]}}", ["--environment=b --event all"]),
+        (
+            "environments: {a: {sources: [envs/prod], events: all}, b: {sources: [{command: cat}]}}",
+            ["--environment=a", "--environment=b --event all"],
+        ),
+        ("events: all", ["--environment=prod", "--environment=staging"]),
+    ],
+)
+def test_each_environment_of_an_existing_file_is_checked(own, options):
+    """Only one that surely has no workload gets no step, and each keeps its own events."""
+    files = {f"envs/{name}/web.yaml": workload("web", 2) for name in ("prod", "staging")}
+    init(files | {"empty/a.yaml": "{apiVersion: v1, kind: ConfigMap, metadata: {name: a}}", str(OWN): own})
+    steps = yaml.safe_load(WORKFLOW.read_text())["jobs"]["clusterproof"]["steps"]
+
+    assert [each["with"]["args"].removeprefix("check -f . ") for each in steps[2:-1]] == options
 
 
 @pytest.mark.parametrize(
