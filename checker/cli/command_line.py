@@ -72,7 +72,7 @@ def _write_failure(options: argparse.Namespace, message: str) -> None:
     if getattr(options, "news", None):
         from clusterproof.checker.reports.files.destinations import deliver_failure
 
-        deliver_failure(message, options.news)
+        deliver_failure(message, options.news, options.environment)
 
 
 def complain(text: str, code: int, place: Place | None = None) -> int:

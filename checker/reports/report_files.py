@@ -152,7 +152,7 @@ def news_text(report: Report) -> str:
     if report.exit_code and all(each.diagnostic.level is not Level.ERROR for each in news.items):
         why = report.conclusion.reason.words
         reason = f"The {report.command} has no answer, because {why} (exit code {report.exit_code})"
-        news = evolve(news, items=[*news.items, NewsItem(diagnostic=no_answer(reason))])
+        news = evolve(news, items=[*news.items, NewsItem(diagnostic=no_answer(reason), environments=news.checked)])
     return news_json(news)
 
 

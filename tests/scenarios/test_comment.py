@@ -139,6 +139,16 @@ def test_environments_are_named(commented: Commented, folder: str, says: list[st
     assert [each for each in says if each not in text] == []
 
 
+def test_an_environment_without_a_check_is_named(commented: Commented) -> None:
+    """The comment names an environment until it has the news of its check."""
+    code, text = commented(WEB | ENVIRONMENTS, WEB | ENVIRONMENTS)
+    assert (code, "production" in text) == (0, True)
+
+    run_command("check", "--environment=production", "--event=all", "--from=../old", "--news=../second.json")
+    ran = run_command("comment", "--check=../check.json", "--check=../second.json")
+    assert (ran.code, "production" in ran.out, "staging" in ran.out) == (0, False, False)
+
+
 def test_environments_with_own_namespaces_share_a_flaw(commented: Commented) -> None:
     """One line to edit is one error, although the object has another name in each environment."""
     environments = ", ".join(f"{each}: {{sources: [{{path: k8s, namespace: {each}}}]}}" for each in ("eu", "us"))

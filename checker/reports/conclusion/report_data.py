@@ -132,11 +132,13 @@ class ReportData:
         return next(filter(None, names), "")
 
     @property
-    def has_other_environments(self) -> bool:
-        """Whether there was a choice."""
+    def other_environments(self) -> tuple[str, ...]:
+        """The environments that could have been chosen instead."""
         request = self.subject.request
-        declared = [each.environments for each in request.declarations]
-        return any(len(each) > 1 for each in (*declared, *(each.environments for each in request.rendered.values())))
+        choices = [each.environments for each in request.declarations]
+        choices += (each.environments for each in request.rendered.values())
+        names = dict.fromkeys(name for each in choices if len(each) > 1 for name in each)
+        return tuple(name for name in names if name != self.environment)
 
     @property
     def has_table(self) -> bool:

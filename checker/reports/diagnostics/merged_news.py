@@ -33,8 +33,16 @@ def merged_summary(runs: Sequence[News]) -> Summary:
         headline=_headline(diagnostics, has_unread=bool(unread)),
         unchecked=f"Changed, but not read: {'; '.join(limited(unread, MAX_UNREAD, 'more'))}." if unread else "",
         diagnostics=diagnostics,
-        footer=" ".join(dict.fromkeys(remark for each in runs for remark in each.remarks)),
+        footer=" ".join(_remarks(runs)),
     )
+
+
+def _remarks(runs: Sequence[News]) -> Iterator[str]:
+    yield from dict.fromkeys(remark for each in runs for remark in each.remarks)
+    checked = {name for each in runs for name in each.checked}
+    unchecked = dict.fromkeys(name for each in runs for name in each.unchecked if name not in checked)
+    if checked and unchecked:
+        yield f"No check covers the {'environment' if len(unchecked) == 1 else 'environments'} {listed(unchecked)}."
 
 
 def _each_once(runs: Sequence[News]) -> list[NewsItem]:

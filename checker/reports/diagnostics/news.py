@@ -36,6 +36,10 @@ class News:
     """The changed files and objects that could not be read, each with the reason."""
     remarks: Sequence[str] = ()
     """Sentences on what the answers rest on. They are no reason to post a comment."""
+    checked: tuple[str, ...] = ()
+    """The environment of a check; empty if there is only one."""
+    unchecked: tuple[str, ...] = ()
+    """The other environments, which further checks may cover."""
 
 
 def no_answer(reason: str) -> Diagnostic:
@@ -56,7 +60,8 @@ def read_news(path: str) -> News:
             NewsItem(diagnostic=_diagnostic(each.inner("diagnostic")), environments=each.texts("environments"))
             for each in top.inners("items")
         ]
-        return News(items=items, unread=top.texts("unread"), remarks=top.texts("remarks"))
+        optional = {key: top.texts(key) for key in ("checked", "unchecked") if key in top}
+        return News(items=items, unread=top.texts("unread"), remarks=top.texts("remarks"), **optional)
     except (TraceFileError, ValueError, TypeError, RecursionError):
         raise UsageError(f"{path}: this is no file of --news; write it with --from REVISION --news {path}") from None
 

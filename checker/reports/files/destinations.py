@@ -68,14 +68,15 @@ def deliver(report: Report, options: argparse.Namespace) -> int:
     return report.exit_code
 
 
-def deliver_failure(message: str, where: str) -> None:
+def deliver_failure(message: str, where: str, environment: str) -> None:
     """Write the error that has ended a command as its news, so that the comment can say what to correct.
 
     The inputs are not known by then. So only earlier news are replaced, which would otherwise answer for this run.
     """
     from clusterproof.models.kubernetes.manifests.errors import ManifestError
 
-    news = News(items=[NewsItem(diagnostic=no_answer(message.partition("\n")[0]))])
+    environments = (environment,) if environment else ()
+    news = News(items=[NewsItem(diagnostic=no_answer(message.partition("\n")[0]), environments=environments)])
     with suppress(OSError, UsageError, ManifestError):  # without the file, the comment refers to the log
         if where != STANDARD_OUTPUT:
             _refuse_link(Path(where))
