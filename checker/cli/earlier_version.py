@@ -68,9 +68,13 @@ def _change(versions: Versions, progress: ProgressLine, old: Subject, new: Subje
 def _read(versions: Versions, new: Request, progress: ProgressLine) -> EarlierVersion:
     """A revision that cannot be read has nothing, so that the commit that mends it is checked as a whole."""
     version = EarlierVersion(name=versions.name, directory=versions.directory)
+    old = versions.old
+    defaults = [each.environment in each.environments[:1] for each in new.declarations]
+    if old and not versions.is_path and defaults and all(defaults):
+        old = with_rendering(old, environment="")  # a workflow names even the default, which may have been renamed
     try:
         with reading_in_time(new, progress):
-            old = versions.old and in_environment_of(new, versions.old)
+            old = old and in_environment_of(new, old)
         if old is None:
             return version
         shared = (each for each in old.manifests if each in new.manifests and Path(each).is_absolute())

@@ -215,6 +215,27 @@ def test_each_environment_of_an_existing_file_is_checked(own, options):
 
 
 @pytest.mark.parametrize(
+    ("folders", "codes"),
+    [
+        ({"renamed": "flawed", "b": "sound"}, [0, 0]),
+        ({"a": "flawed", "new": "sound"}, [0, 0]),
+        ({"new": "flawed", "a": "flawed"}, [1, 0]),
+        ({"b": "flawed", "a": "flawed"}, [1, 0]),
+    ],
+)
+def test_environments_may_differ_from_those_of_the_base(folders, codes):
+    """A new or a renamed default environment fails only for a flaw that it did not have before."""
+    blocking = BUDGET.replace("{{ .Values.needed }}", "1").replace("{{ .Release.Name }}-db", "web")
+    write({"sound/web.yaml": workload("web", 1), "flawed/web.yaml": workload("web", 1), "flawed/budget.yaml": blocking})
+    OWN.write_text("environments: {a: {sources: [flawed]}, b: {sources: [sound]}}")
+    commit()
+    environments = {name: {"sources": [each]} for name, each in folders.items()}
+    init({str(OWN): yaml.safe_dump({"environments": environments}, sort_keys=False)})
+
+    assert workflow_codes("--from", "HEAD~")[1:] == codes
+
+
+@pytest.mark.parametrize(
     ("files", "advice"),
     [
         (chart("shop") | HELMFILE, "helmfile --file helmfile.yaml template  A command runs only with --run-commands"),
