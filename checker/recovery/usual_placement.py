@@ -144,7 +144,8 @@ def _first_nodes(trace: Trace, pool: PodPool) -> list[str]:
 
 def _in_all_placements(plan: EventPlan, group: WorkloadGroup) -> Subject | None:
     """The group in each placement that the settings give; None if these are too many."""
-    preparation = attrs.evolve(within_the_allowance(), first_only=False)
+    # The number of instances differs between events, so a bound on it would let one event give up for the others.
+    preparation = attrs.evolve(within_the_allowance(), first_only=False, max_instances=None)
     all_of = deployed(plan, group, preparation)
     if all_of is None or preparation.cut or len(all_of.subject.system.initial_states) >= MAX_PLACEMENTS:
         return None

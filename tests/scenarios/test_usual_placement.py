@@ -3,10 +3,11 @@
 from __future__ import annotations
 
 from pathlib import Path
+from unittest.mock import Mock
 
 import pytest
 from support.harness.commands import run_command, run_on
-from support.kubernetes import dumps
+from support.kubernetes import dumps, tight_clusters
 from support.kubernetes.builder import (
     HOSTNAME,
     apart,
@@ -18,7 +19,9 @@ from support.kubernetes.builder import (
     thing,
     workload,
 )
+from support.kubernetes.tight_clusters import sized
 
+from clusterproof.checker.recovery import usual_placement, variants
 from clusterproof.checker.recovery.plan import EventPlan
 from clusterproof.checker.render.itf import read_trace
 
@@ -152,3 +155,28 @@ def test_keeping_apart_is_no_fix_for_disks_that_share_a_worker():
 
     assert ran.diagnostics == [("error", "unschedulable")]
     assert {each["effect"] for each in ran.data["fixes"]} == {"update hangs"}
+
+
+@pytest.mark.parametrize(("placements", "instances", "is_listed"), [(2, 10_000, False), (3, 400, True)])
+def test_giving_up_once_changes_no_finding(monkeypatch, placements, instances, is_listed):
+    """Each counterexample gets the same remark alone as after others, although fewer listings are tried.
+
+    The cluster has two usual placements. Only the system of a lost worker has more than 400 instances of actions.
+    """
+    listing, asked = Mock(wraps=usual_placement._in_all_placements), []
+    with monkeypatch.context() as patch:
+        patch.setattr(usual_placement._Comparison, "is_unusual", lambda self, one: asked.append((self.cluster, one)))
+        objects, nodes = (sized("web", 300, 2), sized("api", 600)), tight_clusters.workers(1000, 1000, 500)
+        run_on("check --event rollout --event worker-lost --bound states=300", *objects, nodes=nodes)
+    monkeypatch.setattr(usual_placement, "_in_all_placements", listing)
+    monkeypatch.setattr(usual_placement, "MAX_PLACEMENTS", placements)
+    monkeypatch.setattr(variants, "MAX_INSTANCES", instances)
+    alone = [usual_placement._Comparison(cluster).is_unusual(trace) for cluster, trace in asked]
+
+    assert len(alone) > 1
+    assert any(alone) == is_listed
+    for step in (1, -1):
+        listing.reset_mock()
+        shared = usual_placement._Comparison(asked[0][0])
+        assert [shared.is_unusual(trace) for _, trace in asked[::step]] == alone[::step]
+        assert (listing.call_count > 1) == is_listed
