@@ -15,6 +15,7 @@ from clusterproof.checker.inputs.clusters.facts.scalers import vertical_autoscal
 from clusterproof.checker.inputs.clusters.present.record import Present
 from clusterproof.models.kubernetes import api
 from clusterproof.models.kubernetes.api.refs import Ref
+from clusterproof.models.kubernetes.api.status import PodStatus
 from clusterproof.models.kubernetes.decisions.scheduling.filling import fits
 from clusterproof.models.kubernetes.decisions.scheduling.node_resources_fit import capacity_of
 from clusterproof.models.kubernetes.decisions.scheduling.requests import pod_requests
@@ -39,8 +40,7 @@ def with_raised_requests(
     nodes, unhealthy = with_dumped_state(topology, [*dumped.staying, *lasting]).nodes, unhealthy_nodes(topology)
     free = {each.name: capacity_of(each) for each in nodes if each.name not in unhealthy}
     of_workload, outgrown = {name: [*pods] for name, pods in dumped.of_workload.items()}, {}
-    # The pods that may be unable to move get the room first.
-    raised.sort(key=lambda each: (each[1].workload[0] != "DaemonSet", not each[1].spec.claims))
+    raised.sort(key=lambda each: _rank(*each))
     for name, pod, more in (each for each in raised if each[1].node in free):
         own = of_workload[name]
         if fits(more, free[pod.node]):
@@ -51,6 +51,11 @@ def with_raised_requests(
         else:
             own.remove(pod)
     return attrs.evolve(dumped, of_workload=of_workload, outgrown=outgrown)
+
+
+def _rank(workload: str, pod: PodStatus, more: Counter[str]) -> tuple[object, ...]:
+    """The pods that may be unable to move get the room first, and then those that grow least, in any order of files."""
+    return pod.workload[0] != "DaemonSet", not pod.spec.claims, sorted(more.items()), workload, pod.name
 
 
 def _written_sizes(manifests: api.Manifests, present: Present) -> Iterator[tuple[str, Counter[str]]]:
