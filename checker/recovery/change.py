@@ -23,6 +23,7 @@ from clusterproof.checker.reports.conclusion.baseline import EarlierFindings
 from clusterproof.checker.reports.conclusion.expected import findings_of
 from clusterproof.checker.reports.conclusion.unread import errors_of
 from clusterproof.checker.reports.terminal.progress import ProgressLine
+from clusterproof.checker.results.account import Entry
 from clusterproof.checker.results.cell import CellKey, EventCell
 from clusterproof.checker.results.mistake import MistakeKey
 from clusterproof.checker.results.result import CheckResult
@@ -88,7 +89,7 @@ class EarlierVersion:
         changed, drains = {each for each in plan.groups if keys.of(each) not in known}, SharedDrains(plan=plan)
         holding = [name for each in drains.holders(changed) for name in each.workloads]
         # No key has what only the account knows, such as fewer replicas than run now. It ignores unsearched events.
-        reopened = {event for _, event in _open_entries(plan) - _open_entries(old_plan)}
+        reopened = _reopened_events(old_plan, plan, {name for each in changed for name in each.workloads})
 
         def is_changed(group: WorkloadGroup, question: Question) -> bool:
             """A changed group may also hold up the drain that another group, or one of its servers, waits for."""
@@ -128,5 +129,11 @@ class EarlierVersion:
             return findings_of(earlier, subject)
 
 
-def _open_entries(plan: EventPlan) -> set[tuple[str, str]]:
-    return {(each.about, each.event) for each in plan.account if each.answer is None}
+def _reopened_events(old: EventPlan, new: EventPlan, changed: set[str]) -> set[str]:
+    """Those with an entry that is open for a new reason, or through which a changed workload affects others."""
+    known = {(each.about, each.event, each.why) for each in old.account if each.answer is None}
+
+    def is_new(entry: Entry) -> bool:
+        return (entry.about, entry.event, entry.why) not in known or (entry.about in changed and bool(entry.affects))
+
+    return {each.event for each in new.account if each.answer is None and is_new(each)}

@@ -52,6 +52,8 @@ class Entry:
     """None while it is open, which makes the run UNDETERMINED."""
     why: str = ""
     """A clause that says why it is open or exempt."""
+    affects: frozenset[str] = frozenset()
+    """The workloads whose verdicts may not hold while it is open. Selecting one of them selects it, too."""
 
 
 def exempt_lines(entries: Iterable[Entry]) -> Iterator[str]:

@@ -179,6 +179,29 @@ def test_a_pod_that_the_manifest_removes_saves_no_webhook(replicas, policy, code
     assert run_on(LOST, *objects, nodes=dump).code == code
 
 
+@pytest.mark.parametrize(
+    ("guarded", "replicas", "code"), [({}, 1, 3), ({}, 2, 0), ({"app": "api"}, 0, 3), ({"app": "api"}, 1, 0)]
+)
+def test_a_pod_that_the_manifest_removes_saves_no_client(guarded, replicas, code):
+    """A webhook stays away if it refuses its own pod or has none, also if only its client is selected."""
+    dump = [*workers(4000, 4000, 4000), *running("web", 100, "n1", "n2", pod=apart("web"))]
+    guard = service("web"), webhook(failurePolicy="Fail", objectSelector={"matchLabels": guarded})
+    objects = sized("web", 100, replicas, pod=apart("web")), sized("api", 100), *guard
+
+    assert run_on(f"{LOST} --workload=api", *objects, nodes=dump).code == code
+
+
+@pytest.mark.parametrize(("after", "code"), [(1, 3), (2, 0)])
+def test_an_entry_that_was_open_hides_no_further_change(after, code):
+    """Both versions of a webhook have fewer replicas than run now."""
+    dump = [*workers(4000, 4000, 4000, 4000), *running("web", 100, "n1", "n2", "n3", pod=apart("web"))]
+    guard = service("web"), webhook(failurePolicy="Fail")
+    old, new = (sized("web", 100, n, pod=apart("web")) for n in (2, after))
+    Path("old.yaml").write_text(as_text(old, *guard))
+
+    assert run_on(f"{LOST} --from=old.yaml", new, *guard, nodes=dump).code == code
+
+
 @pytest.mark.parametrize(("before", "after", "code"), [(2, 1, 3), (1, 2, 0), (1, 1, 0)])
 @pytest.mark.parametrize(("words", "other"), [(LOST, webhook(failurePolicy="Fail")), (UPGRADE, budget(minAvailable=1))])
 def test_a_change_that_opens_an_entry_has_no_answer(words, other, before, after, code):

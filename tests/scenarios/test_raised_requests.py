@@ -1,8 +1,11 @@
 """A manifest that raises the requests of running pods replaces all of them, and not only those that an event moves."""
 
+from itertools import permutations
+from pathlib import Path
+
 import pytest
 from support.harness.commands import run_on
-from support.kubernetes.builder import thing
+from support.kubernetes.builder import as_text, thing
 from support.kubernetes.checked_dumps import stored, verdicts_of
 from support.kubernetes.tight_clusters import container, operated, pods_of, sized, worker, workers
 
@@ -46,12 +49,14 @@ def test_a_pod_with_a_volume_that_outgrows_its_node_has_no_answer(cpu, code):
 
 
 @pytest.mark.parametrize(("cpu", "code"), [(700, 3), (400, 0)])
-def test_selecting_a_neighbour_hides_no_pod_that_outgrows_its_node(cpu, code):
+@pytest.mark.parametrize("words", [LOST, "check --event=rollout", f"{LOST} --from=old.yaml"])
+def test_selecting_a_neighbour_hides_no_pod_that_outgrows_its_node(words, cpu, code):
     """The successor of that pod may take the capacity that the neighbour needs."""
     volumes, web = [{"name": "data", "persistentVolumeClaim": {"claimName": "data-db-0"}}], sized("web", 500)
     dump = [*workers(400, 600, 1000), *pods_of(OLD, "n1", volumes=volumes), *pods_of(web, "n2")]
+    Path("old.yaml").write_text(as_text(web, database(450)))
 
-    assert run_on(f"{LOST} --workload=web", web, database(cpu), nodes=dump).code == code
+    assert run_on(f"{words} --workload=web", web, database(cpu), nodes=dump).code == code
 
 
 @pytest.mark.parametrize(("mode", "code"), [("Off", 1), ("Recreate", 0)])
@@ -71,3 +76,11 @@ def test_an_injected_container_does_not_add_to_an_init_container(cpu, code):
     dump = [*workers(1000, 1000), *pods, *operated("broker", 500, "n2")]
 
     assert run_on(LOST, sized("db", cpu, kind="StatefulSet", pod=pod), nodes=dump).code == code
+
+
+def test_the_order_of_manifests_does_not_choose_the_pod_that_moves():
+    """Only one of two pods can grow on their node, and the larger one takes the spare node from a neighbour."""
+    cache, old = (sized("cache", cpu, kind="StatefulSet") for cpu in (400, 100))
+    dump = [*workers(900, 600, 1000), *pods_of(OLD, "n1"), *pods_of(old, "n1"), *operated("broker", 550, "n2")]
+
+    assert [run_on(LOST, *each, nodes=dump).code for each in permutations((database(700), cache))] == [1, 1]

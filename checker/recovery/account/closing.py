@@ -32,8 +32,8 @@ def selected_entries(plan: EventPlan) -> tuple[Entry, ...]:
     asks_for_pods = asks_for_convergence(plan.request)
 
     def is_selected(entry: Entry) -> bool:
-        if entry.answer is None and entry.about in plan.whole.dumped.outgrown:
-            return True  # every other row is judged beside the old size of its pod
+        if not rows.isdisjoint(entry.affects):
+            return True
         if entry.answer is None and plan.whole.has_row(entry.about) and is_workload(entry.about):
             return plan.judges_other_pods or entry.about in rows  # it may be in no group that the user could select
         if entry.about in unselected or entry.event in idle_events:

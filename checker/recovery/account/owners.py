@@ -1,6 +1,6 @@
 """The entries for the owners of pods."""
 
-from collections.abc import Collection, Iterator, Sequence
+from collections.abc import Collection, Iterator, Mapping, Sequence
 from functools import cached_property
 
 import attrs
@@ -23,14 +23,13 @@ from clusterproof.models.kubernetes.api import Manifests
 from clusterproof.models.kubernetes.api.manifests import WORKLOAD_KINDS
 from clusterproof.models.kubernetes.api.refs import Ref
 from clusterproof.models.kubernetes.api.status import PodStatus
-from clusterproof.models.kubernetes.components.effects import Effects
 from clusterproof.models.kubernetes.setup.workloads import Workload, full_name, workloads_of
 
 
 def owner_entries(plan: EventPlan, inputs: Inputs) -> Iterator[Entry]:
     """Each owner with each asked event. plan: before any selection. inputs: as they were read."""
     manifests = inputs.applied[0]
-    owners = _Owners(plan, manifests)
+    owners = _Owners(plan, shrinking_rows(plan.whole, manifests))
     read = {str(Ref.to(each)) for each in manifests.of_kinds(*WORKLOAD_KINDS)}
     _, others = own_and_other_pods(manifests, listed_pods(manifests, inputs.topology))
     running = grouped((str(each.workload_ref), each) for each in others if each.is_active and not each.is_mirror)
@@ -67,7 +66,7 @@ class _Owners:
     """Finds the answer of one entry at a time."""
 
     plan: EventPlan
-    manifests: Manifests
+    shrinking: Mapping[str, int]
 
     def of_workload(self, entry: Entry) -> Entry:
         """The entry of a workload that was read."""
@@ -79,21 +78,26 @@ class _Owners:
         if effects.loses_a_worker and has_one_node(self.plan) and not named_only_node(self.plan):
             return attrs.evolve(entry, answer=Exemption.ONLY_NODE)
         if (entry.about, entry.event) in self._cells:
-            if why := self._why_unlike_its_manifest(entry.about, effects):
-                return attrs.evolve(entry, why=why)
-            return attrs.evolve(entry, answer=AnsweredBy.VERDICT)
+            doubt = None if effects.keeps_pods else self._unlike_its_manifest(entry)
+            return doubt or attrs.evolve(entry, answer=AnsweredBy.VERDICT)
         if effects.rolls_out and (why := why_no_rollout(self._workloads[entry.about])):
             return attrs.evolve(entry, answer=Exemption.NO_ROLLOUT, why=why)
         return attrs.evolve(entry, why="no search has that workload")
 
-    def _why_unlike_its_manifest(self, workload: str, effects: Effects) -> str:
-        """Why a verdict on the running pods may not hold once the manifest is applied; empty if nothing shows that."""
-        node = self.plan.whole.dumped.outgrown.get(workload)
-        if node and (effects.takes_a_worker or effects.loses_a_zone):
-            return f"its manifest requests more than {node} has left, and its pod there may be unable to move"
-        if workload in self._shrinking_servers and not effects.keeps_pods:
-            return "its new pods need its running ones, and its manifest has fewer replicas than run now"
-        return ""
+    def _unlike_its_manifest(self, entry: Entry) -> Entry | None:
+        """The open entry if verdicts on the running pods may not hold once the manifest is applied."""
+        whole, name = self.plan.whole, entry.about
+        if node := whole.dumped.outgrown.get(name):
+            why = f"its manifest requests more than {node} has left, and its pod there may be unable to move"
+            return attrs.evolve(entry, why=why, affects=whole.names)  # all are judged beside the old size of that pod
+        if name not in self.shrinking:
+            return None
+        # A search may be saved by a pod that will be gone. Other servers come back without it, or may wait.
+        replicas, clients = self.shrinking[name], frozenset(reachable(self._clients, *self._clients.get(name, ())))
+        if name in clients or (clients and replicas == 0):
+            why = f"new pods need its running ones, and its manifest lowers its replicas to {replicas}"
+            return attrs.evolve(entry, why=why, affects=clients)
+        return None
 
     def of_pods(self, entry: Entry, pods: Sequence[PodStatus]) -> Entry:
         """The entry of an owner that only its pods show."""
@@ -125,11 +129,10 @@ class _Owners:
         return attrs.evolve(entry, answer=AnsweredBy.CAPACITY)
 
     @cached_property
-    def _shrinking_servers(self) -> set[str]:
-        """The rows that need themselves, as through a webhook. A search may be saved by a pod that will be gone."""
-        shrinking = [name for name, size in shrinking_rows(self.plan.whole, self.manifests).items() if size]
-        needs = needs_in(self.plan.whole, self.plan.load().scope) if shrinking else {}
-        return {name for name in shrinking if name in reachable(needs, *needs.get(name, ()))}
+    def _clients(self) -> dict[str, list[str]]:
+        """For each workload, those that need it, as through a webhook, and are not scaled down to no pods."""
+        needs = needs_in(self.plan.whole, self.plan.load().scope)
+        return grouped((server, name) for name in needs if self.shrinking.get(name) != 0 for server in needs[name])
 
     @cached_property
     def _cells(self) -> set[CellKey]:
