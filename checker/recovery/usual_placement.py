@@ -13,7 +13,7 @@ from attrs import field
 
 from clusterproof.checker.inputs.clusters.placement import Placement
 from clusterproof.checker.inputs.targets.request import DUMP, OWN_NODES, PLACEMENT, USUAL
-from clusterproof.checker.inputs.targets.subject import Subject
+from clusterproof.checker.inputs.targets.subject import TOO_MANY_INSTANCES, Preparation, Subject
 from clusterproof.checker.interrupts import dropped_when, was_interrupted
 from clusterproof.checker.recovery.alone import moves_on_each_worker
 from clusterproof.checker.recovery.plan import EventPlan, WorkloadGroup
@@ -111,11 +111,11 @@ class _Comparison:
         if (cell, placement) not in self._known and deployment not in self._too_many:
             questions = tuple(each for each in written.group.questions if cell in written.cells_of(each))
             plan = written.plan.altered({PLACEMENT: placement, OWN_NODES: "off"})
-            subject = _in_all_placements(plan, attrs.evolve(written.group, questions=questions))
-            if subject is None:
+            preparation = attrs.evolve(within_the_allowance(), first_only=False)
+            subject = _in_all_placements(plan, attrs.evolve(written.group, questions=questions), preparation)
+            self._known[cell, placement] = None if subject is None else _recovers_everywhere(subject, questions)
+            if subject is None and preparation.cut != TOO_MANY_INSTANCES:  # another event may have fewer instances
                 self._too_many.add(deployment)
-            else:
-                self._known[cell, placement] = _recovers_everywhere(subject, questions)
         return self._known.get((cell, placement))
 
 
@@ -142,10 +142,8 @@ def _first_nodes(trace: Trace, pool: PodPool) -> list[str]:
     return [node for p in pool.pods if (node := trace.states[0].get(f"pods[{p}].node"))]
 
 
-def _in_all_placements(plan: EventPlan, group: WorkloadGroup) -> Subject | None:
+def _in_all_placements(plan: EventPlan, group: WorkloadGroup, preparation: Preparation) -> Subject | None:
     """The group in each placement that the settings give; None if these are too many."""
-    # The number of instances differs between events, so a bound on it would let one event give up for the others.
-    preparation = attrs.evolve(within_the_allowance(), first_only=False, max_instances=None)
     all_of = deployed(plan, group, preparation)
     if all_of is None or preparation.cut or len(all_of.subject.system.initial_states) >= MAX_PLACEMENTS:
         return None

@@ -43,6 +43,9 @@ KUBERNETES = "clusterproof.models.kubernetes."
 SHARE_OF_SECONDS = 0.25
 """The share of the time limit that the search for initial states may take."""
 
+TOO_MANY_INSTANCES = states_bound(0)
+"""Why the search for initial states does not begin beyond `max_instances`."""
+
 
 @frozen(kw_only=True)
 class Subject:
@@ -269,7 +272,7 @@ class Preparation:
     def note_size(self, instances: int) -> None:
         """Note how many instances of actions the searched system has."""
         if self.max_instances is not None and instances > self.max_instances:
-            self.cut = states_bound(0)
+            self.cut = TOO_MANY_INSTANCES
 
     def note_refutation(self, more_seconds: float) -> None:
         """Let the search end this long from now."""
