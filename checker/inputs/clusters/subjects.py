@@ -12,6 +12,7 @@ from clusterproof.checker.inputs.clusters.cluster_facts import cluster_facts, sc
 from clusterproof.checker.inputs.clusters.cluster_scope import refuse_unknown_settings
 from clusterproof.checker.inputs.clusters.comparison.of_selected import contradictions_without_events
 from clusterproof.checker.inputs.clusters.dumped_pods import as_described
+from clusterproof.checker.inputs.clusters.dumped_start import with_dumped_start
 from clusterproof.checker.inputs.clusters.inputs import (
     Inputs,
     read_inputs,
@@ -309,7 +310,7 @@ class CheckedCluster:
         incomplete = _why_incomplete(found, preparation, sampled=self.scope.start == "sampled")
         return attrs.evolve(self._subject_of(system, start), incomplete=incomplete, unstarted=not found.states)
 
-    def _searches(self, preparation: Preparation) -> Searches | None:
+    def _searches(self, preparation: Preparation) -> Searches:
         """How its placements are found."""
         simulated = SIMULATED if self.request.release >= Release.V0_7 else SIMULATED_AS_IN_0_6
         if self.request.settings.get(PLACEMENT) == USUAL:
@@ -322,7 +323,10 @@ class CheckedCluster:
             if placement.further:
                 return attrs.evolve(simulated, sampled=given)
             return attrs.evolve(simulated, every=given, sampled=given, has_only_these=True)
-        return simulated if self.request.release >= Release.V0_4 and not preparation.on_rows else None
+        searches = simulated if self.request.release >= Release.V0_4 and not preparation.on_rows else Searches()
+        if self.scope.asks_for_recovery or self.request.dumps_read_by < Release.V0_8:
+            return searches
+        return with_dumped_start(searches, self.whole)
 
     def _excused(self, system: System[Any]) -> Iterator[str]:
         may_stop = self.scope.fault_budgets()["stop-control-plane"].budget != 0

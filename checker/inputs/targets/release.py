@@ -43,6 +43,7 @@ class Release(IntEnum):
     MicroK8s and RKE1 have servers, k3s may have an external database, and spot nodes get no surge node.
     Replicas that keep apart may wait for a lost zone, and a pod may avoid a label whose value was assumed.
     A node can be equal to others although a pod or another object has its name.
+    A check without events also begins in the placement of a dump.
     """
 
 

@@ -1,0 +1,64 @@
+"""A check without events also begins where a dump shows the pods, although no first deployment would put them there."""
+
+from pathlib import Path
+
+import pytest
+from support.harness.commands import run_command, run_on
+from support.kubernetes.builder import apart, service, spread
+from support.kubernetes.tight_clusters import container, pod_of, running, sized, worker, workers
+
+pytestmark = [pytest.mark.slow, pytest.mark.usefixtures("in_empty_folder")]
+
+NO_FAULTS = "--fault=crash-container=0 --fault=stop-control-plane=0"
+AVAILABLE = f"--property=service-available {NO_FAULTS}"
+LOST = f"{AVAILABLE} --fault=crash-node"
+
+
+def spread_web(*nodes):
+    """Return a dump in which the pods of a workload with a spread constraint are on these nodes."""
+    return [*workers(4000, 4000, 4000), *running("web", 100, *nodes, pod=spread()), service()]
+
+
+@pytest.mark.parametrize(("second", "code"), [("n1", 1), ("n2", 0)])
+@pytest.mark.parametrize("command", ["check", "explore --seed=1 --examples=10 --database=none"])
+def test_replicas_share_a_node_in_spite_of_their_spread(command, second, code):
+    """The Service goes down with the node that has both pods, and the trace replays."""
+    other = running("api", 100, "n3")
+
+    assert run_on(f"{command} {LOST} --out=traces", *spread_web("n1", second), *other).code == code
+    assert {run_command("replay", str(each)).code for each in Path("traces").glob("*.json")} == ({0} if code else set())
+
+
+@pytest.mark.parametrize(("home", "code"), [("n1", 1), ("n2", 0)])
+@pytest.mark.parametrize("timing", ["timed", "untimed"])
+def test_a_pod_still_runs_on_a_tainted_node(timing, home, code):
+    """A drain evicts the only pod from a node that takes no new ones."""
+    nodes = worker("n1", 4000, taints=[{"key": "retired", "effect": "NoSchedule"}]), worker("n2", 4000)
+    words = f"check {AVAILABLE} --drain=n1 --timing={timing}"
+
+    assert run_on(words, *nodes, *running("web", 100, home), service()).code == code
+
+
+def test_a_placement_of_the_scheduler_costs_no_states():
+    """A dump that a first deployment can give is searched like its manifests."""
+    dump = spread_web("n2", "n3")
+    without_pods = [sized("web", 100, 2, pod=spread()), service()]
+
+    counts = [run_on(f"check {LOST}", *without_pods, nodes=each).data["states"] for each in (dump, dump[:3])]
+
+    assert counts[0] == counts[1]
+
+
+def test_a_new_rule_is_not_blamed_for_old_pods():
+    """A manifest that keeps the replicas apart has no answer beside their old placement, and no counterexample."""
+    dump = [*workers(4000, 4000, 4000), *running("web", 100, "n1", "n1")]
+
+    assert run_on(f"check {LOST}", sized("web", 100, 2, pod=apart()), service(), nodes=dump).code == 3
+
+
+def test_pods_of_different_sizes_overcommit_no_node():
+    """Two pods that fit on their node break no invariant, although two of the larger one would not fit."""
+    web = sized("web", 600, 2)
+    pods = pod_of(web, "n1"), pod_of(web, "n1", 1, containers=[container("web", 300)])
+
+    assert run_on(f"check --property=node-capacity {NO_FAULTS}", *workers(1000, 1000), web, *pods).code == 0
