@@ -97,6 +97,11 @@ def through_named_drains(failing: Failing) -> Iterator[Asked]:
             yield evolve(failing.with_options(*options), event="")
 
 
+def through_named_drains_with_dependencies(failing: Failing) -> Iterator[Asked]:
+    """Ask for the same drains, and let the search follow dependencies."""
+    return (evolve(each, options=[*each.options, "--set=dependencies=on"]) for each in through_named_drains(failing))
+
+
 def on_k3s_servers(failing: Failing) -> Iterator[Asked]:
     """Label all nodes as servers that share an external database."""
 
@@ -114,5 +119,6 @@ FORMS = (
     with_a_fault,
     with_unrelated_codes_accepted,
     through_named_drains,
+    through_named_drains_with_dependencies,
     on_k3s_servers,
 )
