@@ -4,6 +4,7 @@ from __future__ import annotations
 
 from collections.abc import Iterator
 from functools import cache
+from math import inf
 from random import Random
 from typing import Any
 
@@ -84,6 +85,13 @@ def logs(draw: st.DrawFn) -> list[Event]:
     return events
 
 
+def end_of(event: Event) -> float:
+    """Without an end, an event is an instant, unless it has no answer."""
+    if event.end is None:
+        return inf if event.ok is None else event.start
+    return event.end
+
+
 def precedes(one: Event, other: Event, order: str) -> bool:
     """Whether an event has to happen before another one."""
     if one.ok is None or one is other:
@@ -92,7 +100,9 @@ def precedes(one: Event, other: Event, order: str) -> bool:
         return one.line < other.line and (order == "position" or one.process == other.process)
     if one.end is None and other.end is None:
         return (one.start, one.line) < (other.start, other.line)
-    return (one.start if one.end is None else one.end) < other.start
+    if one.process == other.process and end_of(one) == other.start:  # its calls only touch, so they do not overlap
+        return (one.start, end_of(one), one.line) < (other.start, end_of(other), other.line)
+    return end_of(one) < other.start
 
 
 def following(rules: Rules, n: int, event: Event) -> Iterator[int]:

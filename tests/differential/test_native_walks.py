@@ -98,10 +98,11 @@ def test_walks_are_true(make: Callable[[], System[Any]]) -> None:
 
 def findings(walks: Walks) -> list[object]:
     """Return the steps that many short walks take, and the claims that they find about states and steps."""
-    steps = set()
+    steps, schema = set(), walks.context.compiled.schema
     for walk in taken(walks, [FROM_START], 400, 2):
         path = walk.path()
-        steps.add(tuple((str(instance), label) for instance, label in path.steps[:1]))
+        # The machine code keeps no labels, so two choices with the same result are one step.
+        steps.add(tuple((str(instance), str(schema.state(path.rows[1]))) for instance, _ in path.steps[:1]))
     statuses = [each for each in walks.context.monitor.statuses if each.kind in ("always", "reachable", "step")]
     return [steps, *((each.claims, each.broken) for each in statuses)]
 

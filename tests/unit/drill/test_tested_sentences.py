@@ -34,7 +34,8 @@ from clusterproof.models.kubernetes.api.written import is_part_of
 from clusterproof.models.kubernetes.components import faults, kubectl_nodes
 from clusterproof.models.kubernetes.manifests.patches import merged
 
-pytestmark = [pytest.mark.slow, pytest.mark.parametrize("seed", seeds(5))]
+pytestmark = [pytest.mark.slow, pytest.mark.parametrize("seed", seeds(5, 2119833754))]
+"""With the named seed, no remedy ends one outage."""
 
 EVENTS = ("bad-release", "rollout", "upgrade", "worker-lost")
 NODES = [node("a", {"disk": "ssd"}), node("b"), node("c")]
@@ -91,10 +92,16 @@ def test_each_remedy_works(seed: int) -> None:
     """An outage ends with the remedy that is named, and not with an easier one."""
     _, plan, result = drilled(seed)
     easier = {Why.ROLL_BACK_AND_DELETE: Why.ROLL_BACK, Why.RETURN_WORKER: Why.DELETE_NODE}
+    usual = {"bad-release": Why.ROLL_BACK, "worker-lost": Why.RETURN_WORKER}
 
     for row in result.rows:
-        for each in (each for each in row.outcomes.values() if each.grade is Grade.NEVER and not row.broken):
+        for event, each in row.outcomes.items():
+            if each.grade is not Grade.NEVER or row.broken:
+                continue
             remedy = each.remedy.kind
+            if remedy is Why.ACT:  # no remedy is named, so the usual one must not work
+                assert not ends(plan, row.name, each, usual[event])
+                continue
             assert remedy is Why.ROLL_BACK_AND_DELETE or ends(plan, row.name, each, remedy)
             assert remedy not in easier or not ends(plan, row.name, each, easier[remedy])
 
