@@ -4,7 +4,7 @@ from pathlib import Path
 
 import pytest
 from support.harness.commands import run_command, run_on
-from support.kubernetes.builder import apart, service, spread
+from support.kubernetes.builder import apart, service, spread, with_metadata
 from support.kubernetes.tight_clusters import container, pod_of, running, sized, worker, workers
 
 pytestmark = [pytest.mark.slow, pytest.mark.usefixtures("in_empty_folder")]
@@ -12,6 +12,7 @@ pytestmark = [pytest.mark.slow, pytest.mark.usefixtures("in_empty_folder")]
 NO_FAULTS = "--fault=crash-container=0 --fault=stop-control-plane=0"
 AVAILABLE = f"--property=service-available {NO_FAULTS}"
 LOST = f"{AVAILABLE} --fault=crash-node"
+ONE_CLOSED = worker("n1", 4000, taints=[{"key": "retired", "effect": "NoSchedule"}]), worker("n2", 4000)
 
 
 def spread_web(*nodes):
@@ -33,10 +34,9 @@ def test_replicas_share_a_node_in_spite_of_their_spread(command, second, code):
 @pytest.mark.parametrize("timing", ["timed", "untimed"])
 def test_a_pod_still_runs_on_a_tainted_node(timing, home, code):
     """A drain evicts the only pod from a node that takes no new ones."""
-    nodes = worker("n1", 4000, taints=[{"key": "retired", "effect": "NoSchedule"}]), worker("n2", 4000)
     words = f"check {AVAILABLE} --drain=n1 --timing={timing}"
 
-    assert run_on(words, *nodes, *running("web", 100, home), service()).code == code
+    assert run_on(words, *ONE_CLOSED, *running("web", 100, home), service()).code == code
 
 
 def test_a_placement_of_the_scheduler_costs_no_states():
@@ -56,9 +56,29 @@ def test_a_new_rule_is_not_blamed_for_old_pods():
     assert run_on(f"check {LOST}", sized("web", 100, 2, pod=apart()), service(), nodes=dump).code == 3
 
 
-def test_pods_of_different_sizes_overcommit_no_node():
-    """Two pods that fit on their node break no invariant, although two of the larger one would not fit."""
-    web = sized("web", 600, 2)
-    pods = pod_of(web, "n1"), pod_of(web, "n1", 1, containers=[container("web", 300)])
+@pytest.mark.parametrize(("second", "code"), [("n1", 3), ("n2", 0)])
+def test_a_placement_that_the_model_cannot_hold_is_not_proved(second, code):
+    """Two pods on a node that cannot hold two of the larger one get neither a proof nor a counterexample."""
+    web = sized("web", 300, 2)
+    pods = pod_of(web, "n1"), pod_of(web, second, 1, containers=[container("web", 600)])
+    words = f"check {LOST} --property=node-capacity"
 
-    assert run_on(f"check --property=node-capacity {NO_FAULTS}", *workers(1000, 1000), web, *pods).code == 0
+    assert run_on(words, *workers(1000, 1000, 1000), web, *pods, service()).code == code
+
+
+@pytest.mark.parametrize(("selected", "code"), [("web-0", 1), ("web-1", 0)])
+@pytest.mark.parametrize("namespace", ["default", "shop"])
+def test_each_ordinal_is_on_its_own_node(namespace, selected, code):
+    """A drain takes down the Service of the ordinal that runs on that node, and of no other."""
+    web = running("web", 100, "n1", "n2", kind="StatefulSet", namespace=namespace)
+    one = with_metadata(service(selector={"statefulset.kubernetes.io/pod-name": selected}), namespace=namespace)
+
+    assert run_on(f"check {AVAILABLE} --drain=n1", *ONE_CLOSED, *web, one).code == code
+
+
+@pytest.mark.parametrize(("first", "code"), [("n1", 3), ("n2", 0)])
+def test_the_pod_that_stays_may_be_on_a_closed_node(first, code):
+    """A manifest with fewer replicas is not proved to keep the pod that a drain spares."""
+    dump = [*ONE_CLOSED, *running("web", 100, first, "n2")]
+
+    assert run_on(f"check {AVAILABLE} --drain=n1", sized("web", 100), service(), nodes=dump).code == code

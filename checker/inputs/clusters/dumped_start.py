@@ -4,18 +4,22 @@ The scheduler's filters apply only when a pod is bound. After a drain, a cordon 
 where no first deployment would put them. A check of events plays that placement in its scenarios.
 """
 
-from collections.abc import Callable
+from collections.abc import Callable, Iterator
 from functools import partial
 
 import attrs
 
 from clusterproof import System
+from clusterproof.checker.inputs.clusters.dumped_pods import DumpedPods
 from clusterproof.checker.inputs.clusters.placement import Placement
 from clusterproof.checker.inputs.clusters.whole import WholeCluster
 from clusterproof.checker.search.cluster_simulator.given_placement import NodesOfPods, given_placement
 from clusterproof.checker.search.cluster_simulator.placements import KeepGoing, distinct
+from clusterproof.models.kubernetes.decisions.scheduler import node_rules, passes_node_filters
 from clusterproof.models.kubernetes.setup.initial.deployed import Searches, StableStates
 from clusterproof.models.kubernetes.state import Cluster
+from clusterproof.models.kubernetes.state.names import NodeId, PodId
+from clusterproof.models.kubernetes.state.scope import ClusterScope
 from clusterproof.properties.nodes import node_capacity
 from clusterproof.runtime.compiled import Compiled
 
@@ -28,13 +32,16 @@ def with_dumped_start(searches: Searches, whole: WholeCluster) -> Searches:
     nodes = {name: own for name, own in shown.items() if own and name in whole.names and name not in broken}
     if not nodes:
         return searches
-    every, sampled = (partial(_also_as_dumped, each, nodes) for each in (searches.every, searches.sampled))
+    every, sampled = (
+        partial(_also_as_dumped, each, nodes, whole.dumped) for each in (searches.every, searches.sampled)
+    )
     return attrs.evolve(searches, every=every, sampled=sampled)
 
 
 def _also_as_dumped(
     search: Callable[..., StableStates],
     nodes: NodesOfPods,
+    pods: DumpedPods,
     fault_free: System[Cluster],
     *,
     keep_going: KeepGoing,
@@ -47,16 +54,53 @@ def _also_as_dumped(
     if not found.complete or found.endless or is_later_version or sampling.get("samples") == 1:
         return found
     timed = fault_free if fault_free.is_timed else attrs.evolve(fault_free, timing="timed")  # for the simulator
-    scheduled, dumped = (
-        given_placement(nodes, forced, timed, keep_going=keep_going, remember=remember) for forced in ({}, nodes)
-    )
+    homes = dict(_homes(fault_free.initial_states[0].scope, pods))
+    deploy = partial(given_placement, nodes, fault_free=timed, homes=homes, keep_going=keep_going, remember=remember)
+    dumped = deploy(nodes)
     if not dumped.complete:
+        return attrs.evolve(found, complete=False, missing=_missing("they do not stay there"))
+    (state,) = dumped.states
+    if why := _why_overcommitted(state):  # a search from there would blame the cluster for the model's sizes
+        return attrs.evolve(found, missing=_missing(why))
+    if why := _why_too_few(state, nodes):
+        found = attrs.evolve(found, missing=_missing(why))
+    scheduled = deploy({})
+    if not scheduled.complete:
         return attrs.evolve(found, complete=False)
-    if dumped.states == scheduled.states or any(map(_is_overcommitted, dumped.states)):
+    if dumped.states == scheduled.states:  # the scheduler can make it
         return found
-    return attrs.evolve(found, states=distinct(Compiled(fault_free), [*found.states, *dumped.states]))
+    return attrs.evolve(found, states=distinct(Compiled(fault_free), [*found.states, state]))
 
 
-def _is_overcommitted(c: Cluster) -> bool:
+def _missing(why: str) -> str:
+    return f"the check cannot begin where the dump shows the pods, because {why}; use clusterproof drill"
+
+
+def _homes(scope: ClusterScope, pods: DumpedPods) -> Iterator[tuple[PodId, str]]:
+    """The node of each pod of a StatefulSet. Services, volumes and rollouts tell its ordinals apart."""
+    for name, stateful_set in scope.stateful_sets.items():
+        nodes = {each.name.rpartition("-")[2]: each.node for each in pods.of_workload.get(f"StatefulSet/{name}", ())}
+        for ordinal, pool in stateful_set.pods.items():
+            if node := nodes.get(str(ordinal)):
+                yield from ((p, node) for p in pool)
+
+
+def _why_overcommitted(c: Cluster) -> str:
     """The model gives each pod the size of its largest sibling, with which a real placement may not fit."""
-    return not all(each.holds for n in c.scope.nodes for each in node_capacity.function(c, n))
+    for n in c.scope.nodes:
+        if not all(each.holds for each in node_capacity.function(c, n)):
+            return f"they do not fit on {n} if each is as large as a new pod of its workload"
+    return ""
+
+
+def _why_too_few(c: Cluster, nodes: NodesOfPods) -> str:
+    """A dump may show more pods than a Deployment wants, and the one that stays may be on a closed node."""
+    for d, pool in c.scope.pods_of_deployment.items():
+        name, own = c.scope.full_name_of(d), [p for p in pool if p in c.pods]
+        if not own:
+            continue
+        rules = node_rules(c.scope.template(own[0], c.pods[own[0]].owner).spec)
+        for n in map(NodeId, nodes.get(name, ())):
+            if all(c.pods[p].node != n for p in own) and not passes_node_filters(rules, c.scope.nodes[n]):
+                return f"{name} has a further pod on {n}, which takes no new ones"
+    return ""

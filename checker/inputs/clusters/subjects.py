@@ -433,6 +433,8 @@ def _refusal_warnings(system: System[Any]) -> list[str]:
 
 def _why_incomplete(found: StableStates, preparation: Preparation, *, sampled: bool) -> str:
     """Why not all initial states are known; empty if they are."""
+    if found.missing and not preparation.cut:
+        return found.missing
     if not found.complete and not preparation.cut:  # no bound of the user would help
         return quoting(
             "", f"the search for the initial states gave up after {found.visited:,} states; add --start apply"

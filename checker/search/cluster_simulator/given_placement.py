@@ -29,8 +29,9 @@ _BY_HAND = (scheduler.bind, scheduler.report_unschedulable, preemption.nominate)
 class WantedNodes:
     """Says where a pod should go, so that the cluster gets closer to a placement."""
 
-    def __init__(self, scope: ClusterScope, nodes: NodesOfPods) -> None:
+    def __init__(self, scope: ClusterScope, nodes: NodesOfPods, homes: Mapping[PodId, str] | None = None) -> None:
         self._pool = {p: each for each in pod_pools(scope) for p in each.pods}
+        self._homes = homes or {}
         self.nodes = nodes
 
     def workload_of(self, p: PodId) -> str:
@@ -38,7 +39,9 @@ class WantedNodes:
         return self._pool[p].name
 
     def of(self, c: Cluster, p: PodId) -> list[str]:
-        """The nodes that still lack a pod of its workload."""
+        """The nodes that still lack a pod of its workload, unless it has a node of its own."""
+        if p in self._homes and self.workload_of(p) in self.nodes:
+            return [self._homes[p]]
         siblings = (c.pods[q] for q in self._pool[p].pods if q in c.pods)
         there = Counter[Any](each.node for each in siblings if not each.deleting)
         return [*Counter(self.nodes.get(self.workload_of(p), ())) - there]
@@ -50,16 +53,18 @@ def given_placement(
     fault_free: System[Cluster],
     *,
     samples: int = 1,
+    homes: Mapping[PodId, str] | None = None,
     keep_going: KeepGoing,
     remember: Callable[[Compiled], object],
 ) -> StableStates:
     """Like `sampled_states`, with one sample. A pod that cannot have its node, or has none, is bound last.
 
     dumped: those of the nodes that a dump shows. A pod gets such a node even if it is closed to new pods by now.
+    homes: the node of each pod that cannot change places with its siblings.
     """
     assert samples >= 1
     sim = without_scheduler(fault_free)
-    wanted, real = WantedNodes(sim.state.scope, nodes), WantedNodes(sim.state.scope, dumped)
+    wanted, real = WantedNodes(sim.state.scope, nodes, homes), WantedNodes(sim.state.scope, dumped, homes)
     try:
         sim.settle()
         # The clock comes second, because a later ordinal of a StatefulSet must still find its node free.

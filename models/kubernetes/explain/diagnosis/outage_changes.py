@@ -122,7 +122,7 @@ def _fixes(c: Cluster, target: Target, own: Sequence[PodId]) -> Iterator[Fix | N
             return  # nothing else keeps a single pod answering
     if lost:
         yield nodes.allow_more_nodes(target) if workers_for(c, spec) < 2 else None
-        yield None if _keeps_apart(spec) else spread.over_workers(target)
+        yield None if keeps_apart(spec) else spread.over_workers(target)
     protecting = (c.budgets[b].desired_healthy for p in own for b in c.scope.budgets_of_pod.get(p, ()))
     if drained and (not target.budgets or (len(own) > 1 and not any(protecting))):
         yield budgets.one_at_a_time(target)
@@ -134,14 +134,15 @@ def _fixes(c: Cluster, target: Target, own: Sequence[PodId]) -> Iterator[Fix | N
 def _rollout_gave_up_a_pod(c: Cluster, manifest: Deployment) -> bool:
     """Whether a rollout has begun that stops one of several pods first, although a further pod would find a worker."""
     spec = manifest.template.spec
-    if manifest.replicas < 2 or (_keeps_apart(spec) and workers_for(c, spec) <= manifest.replicas):
+    if manifest.replicas < 2 or (keeps_apart(spec) and workers_for(c, spec) <= manifest.replicas):
         return False
     revisions = sum(r in c.replica_sets for r in c.scope.replica_sets_of(DeploymentId(name_of(manifest))))
     fields = manifest.strategy, manifest.replicas, manifest.max_surge, manifest.max_unavailable
     return revisions > 1 and max_unavailable(*fields) > 0
 
 
-def _keeps_apart(spec: PodSpec) -> bool:
+def keeps_apart(spec: PodSpec) -> bool:
+    """Whether a pod has a required anti-affinity for single nodes."""
     return any(each.topology_key == HOSTNAME for each in spec.required_pod_anti_affinity)
 
 

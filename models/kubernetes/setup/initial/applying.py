@@ -92,6 +92,7 @@ def _with_gaps_of(earlier: StableStates, later: StableStates) -> StableStates:
         has_small_pools=earlier.has_small_pools or later.has_small_pools,
         has_few_nodes=earlier.has_few_nodes or later.has_few_nodes,
         equal_zones=earlier.equal_zones or later.equal_zones,
+        missing=earlier.missing or later.missing,
     )
 
 

@@ -57,6 +57,8 @@ class StableStates:
     """The same for two or three equal workers."""
     equal_zones: Sequence[EqualRegions] = ()
     """The classes of zones whose exchanges count once."""
+    missing: str = ""
+    """Why a further state in which the check must begin could not be built; empty if there is none."""
 
 
 def deployed_states(
