@@ -24,8 +24,8 @@ from support.strategies.clusters.states import STATES
 MAX_STATES = 1_000
 EVENTS_OF_CASES = ("rollout", "upgrade", "worker-lost")
 CASES = dumped_cases()
-JUST_STARTED = (326, 417)
-"""The seeds of clusters in which the only pod of a Service has just started."""
+JUST_STARTED = (326, 417, 1854476046)
+"""The seeds of clusters in which the only pod of a Service, or the only one that a rollout keeps, has just started."""
 
 
 def result_of(folder: Path, *words: str):

@@ -191,7 +191,7 @@ class World:
         present = self.cluster.present
         answers_at = {}
         for name, subject in self.subjects.items():
-            lacking = [each for each in subject.workloads if present.is_failing(each)]
+            lacking = [each for each in subject.workloads if present.is_failing(each) or present.is_starting(each)]
             if lacking and all(map(present.is_starting, lacking)):
                 answers_at[name] = self.sim.now
         if not answers_at:

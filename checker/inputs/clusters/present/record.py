@@ -139,8 +139,12 @@ class Present:
         return workload in self.workloads and bool(self.workloads[workload].healthy)
 
     def is_starting(self, workload: str) -> bool:
-        """Whether a workload lacks healthy pods only because its pods have just started."""
-        return self.is_failing(workload) and self.workloads[workload].is_starting
+        """Whether a workload lacks healthy pods only because its pods have just started.
+
+        The old pods of a rollout do not count, because the rollout may stop them before the new ones are ready.
+        """
+        real = self.workloads.get(workload)
+        return self.is_exact and real is not None and real.is_starting and (real.is_failing or bool(real.old))
 
     def is_failing(self, workload: str) -> bool:
         """Whether a workload begins the simulation worse off than its manifest says."""
