@@ -38,8 +38,8 @@ def run_seed() -> int:
     return int(os.environ.get(SEED_VARIABLE) or 0)
 
 
-def _quarter(full: int) -> int:
-    """Hypothesis always begins with its simplest example, so a quarter has at least two."""
+def quarter(full: int) -> int:
+    """Return the number of fixed cases, which come first; at least two, as Hypothesis begins with its simplest."""
     return min(full, max(ceil(full / 4), 2))
 
 
@@ -49,7 +49,7 @@ def _further(full: int) -> int:
 
 def scaled(full: int) -> int:
     """Return the number of cases in this run, for a test that does not count their kinds."""
-    return _further(full) or _quarter(full)
+    return _further(full) or quarter(full)
 
 
 def minimum(full: int) -> int:
@@ -62,8 +62,8 @@ def minimum(full: int) -> int:
 
 def seeds(full: int, *named: int) -> list[int]:
     """Return a seed for each case of this run. named: those of every run, whose cases are rare or have once failed."""
-    first_further = _quarter(full) + run_seed()
-    return sorted({*range(_quarter(full)), *named, *range(first_further, first_further + _further(full))})
+    first_further = quarter(full) + run_seed()
+    return sorted({*range(quarter(full)), *named, *range(first_further, first_further + _further(full))})
 
 
 def fixed(examples: int, **others: Any) -> settings:
@@ -87,7 +87,7 @@ def for_drawn(full: int, *strategies: SearchStrategy[Any], fixed_seed: int = 0, 
 
     def decorate(function: Callable[..., None]) -> Callable[[], None]:
         def draw() -> None:
-            for examples, chosen in ((_quarter(full), fixed_seed), (_further(full), f"{fixed_seed} {run_seed()}")):
+            for examples, chosen in ((quarter(full), fixed_seed), (_further(full), f"{fixed_seed} {run_seed()}")):
                 if examples:
                     seed(chosen)(fixed(examples, **others)(given(*strategies)(function)))()
 
