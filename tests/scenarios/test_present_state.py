@@ -199,14 +199,15 @@ def test_a_note_says_which_namesake_it_means(tmp_path: Path) -> None:
     assert found.ran.out.count("staging/web has 1 healthy pod of 2") == 1
 
 
-@pytest.mark.parametrize(("unavailable", "codes"), [(1, ["starting-pods"]), (0, [])])
-def test_a_rollout_may_leave_only_a_starting_pod(tmp_path, unavailable, codes):
-    """Its Service is down only for as long as an event keeps that pod from becoming ready."""
+@pytest.mark.parametrize(("unavailable", "code"), [(1, 1), (0, 0)])
+@pytest.mark.parametrize("options", [["--event=control-plane-away"], ["--event=worker-lost", "--node=n3"]])
+def test_a_rollout_may_leave_only_a_starting_pod(tmp_path, options, unavailable, code):
+    """Its Service is down until that pod is ready, whether or not the event prolongs the wait."""
     web, service = workload("web", 1)
     web["spec"]["strategy"] = {"rollingUpdate": {"maxSurge": 1, "maxUnavailable": unavailable}}
     dump = [*NODES, web, service, pod("web-a", "n1"), pod("web-b", "n2", revision="r2", ready=False, age=3)]
-
-    assert [each["code"] for each in drill(tmp_path, dump, "--event=control-plane-away").data["causes"]] == codes
+    found = drill(tmp_path, dump, *options)
+    assert (found.data["exit_code"], found.row("web")["broken"]) == (code, None)
 
 
 @pytest.mark.slow

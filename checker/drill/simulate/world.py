@@ -135,7 +135,7 @@ class World:
         self._empty = self.sim.mark()
         self._deployed: tuple[Placement, Mark] | None = None
         self.starting: Mapping[str, int] = {}
-        """The subjects whose pods have just started, each with the time from which it answers without any event."""
+        """The subjects whose pods have just started, each with the end of the outage that the dump already shows."""
 
     @property
     def state(self) -> Cluster:
@@ -197,6 +197,8 @@ class World:
         if not answers_at:
             return {}
         down = {name for name in answers_at if self.sim.watched((name, "availability")) in DOWN}
+        # If a rollout has stopped the last ready pod at second 0, the dump does not show that outage, so it counts.
+        down = {name for name in down if not any(map(present.has_old_pods, self.subjects[name].workloads))}
         changes = len(self.sim.changes)
         with self.undone():
             self.follow()

@@ -139,12 +139,14 @@ class Present:
         return workload in self.workloads and bool(self.workloads[workload].healthy)
 
     def is_starting(self, workload: str) -> bool:
-        """Whether a workload lacks healthy pods only because its pods have just started.
+        """Whether a workload only waits for pods that have just started, in place of missing or of old ones."""
+        waits = self.is_failing(workload) or self.has_old_pods(workload)
+        return waits and self.workloads[workload].is_starting
 
-        The old pods of a rollout do not count, because the rollout may stop them before the new ones are ready.
-        """
+    def has_old_pods(self, workload: str) -> bool:
+        """Whether a workload has healthy pods that a rollout is about to stop."""
         real = self.workloads.get(workload)
-        return self.is_exact and real is not None and real.is_starting and (real.is_failing or bool(real.old))
+        return self.is_exact and real is not None and not real.old.isdisjoint(real.healthy)
 
     def is_failing(self, workload: str) -> bool:
         """Whether a workload begins the simulation worse off than its manifest says."""
