@@ -82,3 +82,11 @@ def test_the_pod_that_stays_may_be_on_a_closed_node(first, code):
     dump = [*ONE_CLOSED, *running("web", 100, first, "n2")]
 
     assert run_on(f"check {AVAILABLE} --drain=n1", sized("web", 100), service(), nodes=dump).code == code
+
+
+@pytest.mark.parametrize(("replicas", "code"), [(2, 3), (3, 0)])
+def test_the_pods_that_stay_may_share_a_node(replicas, code):
+    """A scale-down ignores spread constraints, so a manifest with fewer replicas is not proved to keep them apart."""
+    dump = [*workers(4000, 4000), *running("web", 100, "n1", "n1", "n2", pod=spread())]
+
+    assert run_on(f"check {LOST}", sized("web", 100, replicas, pod=spread()), service(), nodes=dump).code == code

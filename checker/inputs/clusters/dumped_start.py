@@ -16,6 +16,7 @@ from clusterproof.checker.inputs.clusters.whole import WholeCluster
 from clusterproof.checker.search.cluster_simulator.given_placement import NodesOfPods, given_placement
 from clusterproof.checker.search.cluster_simulator.placements import KeepGoing, distinct
 from clusterproof.models.kubernetes.decisions.scheduler import node_rules, passes_node_filters
+from clusterproof.models.kubernetes.decisions.scheduling.pod_topology_spread import hard_constraints
 from clusterproof.models.kubernetes.setup.initial.deployed import Searches, StableStates
 from clusterproof.models.kubernetes.state import Cluster
 from clusterproof.models.kubernetes.state.names import NodeId, PodId
@@ -94,12 +95,16 @@ def _why_overcommitted(c: Cluster) -> str:
 
 
 def _why_too_few(c: Cluster, nodes: NodesOfPods) -> str:
-    """A dump may show more pods than a Deployment wants, and the one that stays may be on a closed node."""
+    """A dump may show more pods than a Deployment wants, and no first deployment need give those that stay."""
     for d, pool in c.scope.pods_of_deployment.items():
         name, own = c.scope.full_name_of(d), [p for p in pool if p in c.pods]
         if not own:
             continue
-        rules = node_rules(c.scope.template(own[0], c.pods[own[0]].owner).spec)
+        spec = c.scope.template(own[0], c.pods[own[0]].owner).spec
+        may_break_a_rule = spec.required_pod_affinity or (len(own) > 1 and hard_constraints(spec))
+        if len(nodes.get(name, ())) > len(own) and may_break_a_rule:
+            return f"{name} has more pods than it wants, and those that stay need not keep its spread or affinity"
+        rules = node_rules(spec)
         for n in map(NodeId, nodes.get(name, ())):
             if all(c.pods[p].node != n for p in own) and not passes_node_filters(rules, c.scope.nodes[n]):
                 return f"{name} has a further pod on {n}, which takes no new ones"
