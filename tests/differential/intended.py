@@ -164,8 +164,8 @@ def _needs_the_template(one: OtherForm) -> bool:
 
 def _assumes_a_dependency(one: OtherForm) -> bool:
     proofs = (each for ran in one.passed for each in ran.data["properties"])
-    limits = {limit["code"] for each in proofs for limit in each.get("limits", ())}
-    return one.form is forms.through_named_drains and "unmodelled-program" in limits
+    limits = (limit["text"] for each in proofs for limit in each.get("limits", ()))
+    return one.form is forms.through_named_drains and any("dependencies=on" in each for each in limits)
 
 
 @frozen

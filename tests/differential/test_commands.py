@@ -235,6 +235,7 @@ def agreeing_answers(objects: Objects, event: str) -> dict[str, Answer]:
     }
     if answers["drill"] is Answer.YES and len({*placement}) < len(placement):
         # The drill follows the scheduler's scores, which keep replicas apart, unless a dump shows them together.
+        assert searched("check --set=placement=usual --set=start=sampled", objects, event) is Answer.NONE
         objects = with_pods(objects, placement)
         answers["drill"] = drilled(objects, event)
     if answers["drill"] is Answer.STUCK:

@@ -92,15 +92,15 @@ def test_each_remedy_works(seed: int) -> None:
     """An outage ends with the remedy that is named, and not with an easier one."""
     _, plan, result = drilled(seed)
     easier = {Why.ROLL_BACK_AND_DELETE: Why.ROLL_BACK, Why.RETURN_WORKER: Why.DELETE_NODE}
-    usual = {"bad-release": Why.ROLL_BACK, "worker-lost": Why.RETURN_WORKER}
+    usual = {"bad-release": [Why.ROLL_BACK], "worker-lost": [Why.DELETE_NODE, Why.RETURN_WORKER]}
 
     for row in result.rows:
         for event, each in row.outcomes.items():
             if each.grade is not Grade.NEVER or row.broken:
                 continue
             remedy = each.remedy.kind
-            if remedy is Why.ACT:  # no remedy is named, so the usual one must not work
-                assert not ends(plan, row.name, each, usual[event])
+            if remedy is Why.ACT:  # no remedy is named, so the usual ones must not work
+                assert not any(ends(plan, row.name, each, other) for other in usual.get(event, ()))
                 continue
             assert remedy is Why.ROLL_BACK_AND_DELETE or ends(plan, row.name, each, remedy)
             assert remedy not in easier or not ends(plan, row.name, each, easier[remedy])
