@@ -50,9 +50,9 @@ def prepared(system: System[Any]) -> Compiled:
     return Compiled(attrs.evolve(system, properties=[*system.properties, goes_on]))
 
 
-def explored(compiled: Compiled, engine: Engine) -> EngineRun:
+def explored(compiled: Compiled, engine: Engine, options: Options = OPTIONS) -> EngineRun:
     """Return the result of an engine for all properties of a system."""
-    return engine(compiled, instances_of(compiled, selected(compiled.system, None)), OPTIONS)
+    return engine(compiled, instances_of(compiled, selected(compiled.system, None)), options)
 
 
 def facts(run: EngineRun) -> dict[str, Any]:

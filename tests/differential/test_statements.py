@@ -10,7 +10,7 @@ import attrs
 import numpy as np
 import pytest
 from differential import alias_programs, statement_programs
-from differential.test_engines import answer_facts
+from differential.test_engines import answer_facts, explored
 from differential.test_kernel import row_of
 from differential.test_plain_python import system_of
 from support.harness.cuts import cutting_early
@@ -18,7 +18,6 @@ from support.harness.effort import minimum, seeds
 from support.strategies.services import service
 
 from clusterproof import Bounds, SpecError, System, always
-from clusterproof.checker.check.selection import instances_of, selected
 from clusterproof.checker.kernel.steps import Semantics
 from clusterproof.checker.search.engines.choice import ENGINES
 from clusterproof.checker.search.engines.learned.learning.cuts import FAILED, Cuts
@@ -129,7 +128,7 @@ def test_objects_are_moved_between_statements() -> None:
 def facts(system: System[Any], engine: str) -> object:
     """The engines' own paths are compared, because a trace leaves out some steps of the clock."""
     compiled, options = Compiled(system), Options(bounds=Bounds(depth=6), symmetry=False)
-    run = ENGINES[engine](compiled, instances_of(compiled, selected(system, None)), options)
+    run = explored(compiled, ENGINES[engine], options)
     for shown in (each for answer in run.answers for each in answer.counterexamples):
         replay_steps(compiled, shown.path.rows[0], shown.path.steps, shown.path.rows)
     return run.states, run.transitions, [*map(answer_facts, run.answers)]
