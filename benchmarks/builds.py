@@ -17,7 +17,7 @@ from platforms import PROGRAM, print_ratio
 
 UNTIL_THE_FIRST_CELL = """
 import os
-from clusterproof.checker.recovery import proving
+from clusterproof.checker.k8s.recovery import proving
 progress_of = proving._progress_of
 def leaving(searches, progress):
     count = progress_of(searches, progress)

@@ -20,8 +20,8 @@ SECONDS = 900
 
 PLAN = """
 import sys
-from clusterproof.checker.drill.planning import planned_drill
-from clusterproof.checker.inputs.targets.request import Request
+from clusterproof.checker.k8s.drill.planning import planned_drill
+from clusterproof.checker.request.request import Request
 planned_drill(Request(manifests=(sys.argv[1],), nodes=sys.argv[2]))
 """
 

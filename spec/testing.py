@@ -53,9 +53,9 @@ __all__ = [
 if TYPE_CHECKING:
     from clusterproof.checker.check import check_system
     from clusterproof.checker.explore import explore_system
-    from clusterproof.checker.inputs.targets.argument_types import Chart, Fault, UserAction
-    from clusterproof.checker.inputs.targets.errors import UsageError
     from clusterproof.checker.render.mermaid import trace_markdown
+    from clusterproof.checker.request.argument_types import Chart, Fault, UserAction
+    from clusterproof.checker.request.errors import UsageError
     from clusterproof.checker.results.result import CheckResult, PropertyResult
     from clusterproof.checker.results.trace import Trace
     from clusterproof.checker.results.verdict import Verdict
@@ -91,8 +91,8 @@ else:
     _MODULES = {
         "checker.check": "check_system",
         "checker.explore": "explore_system",
-        "checker.inputs.targets.argument_types": "Chart Fault UserAction",
-        "checker.inputs.targets.errors": "UsageError",
+        "checker.request.argument_types": "Chart Fault UserAction",
+        "checker.request.errors": "UsageError",
         "checker.render.mermaid": "trace_markdown",
         "checker.results.result": "CheckResult PropertyResult",
         "checker.results.trace": "Trace",

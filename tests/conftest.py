@@ -46,7 +46,7 @@ SLOW = {"differential", "quality"}
 
 SLOW_FILE = re.compile(rb"^pytestmark = (\[\s*)?pytest\.mark\.slow\b", re.MULTILINE)
 
-WITH_OPERATORS = ("tests/unit/operators/", "tests/observed/test_confirmation.py")
+WITH_OPERATORS = ("tests/unit/models/operators/", "tests/observed/test_confirmation.py")
 """Tests that run code in a sandbox."""
 
 ABOUT_AUDITS = {"snapshots", "test_audit.py", "test_proof_basis.py"}
@@ -179,7 +179,9 @@ def in_empty_folder(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> None:
 @pytest.fixture
 def without_scenarios(monkeypatch: pytest.MonkeyPatch) -> None:
     """Play no tied workloads together, so that no scenario refutes a cell whose proof or limit is being tested."""
-    monkeypatch.setattr("clusterproof.checker.recovery.scenarios.written.WrittenCluster.tied_cells", lambda _: set())
+    monkeypatch.setattr(
+        "clusterproof.checker.k8s.recovery.scenarios.written.WrittenCluster.tied_cells", lambda _: set()
+    )
 
 
 @pytest.fixture

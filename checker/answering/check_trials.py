@@ -13,9 +13,9 @@ from clusterproof.checker import work_clock
 from clusterproof.checker.answering.checking import check_subject
 from clusterproof.checker.answering.updating import WAS_INTERRUPTED, Updates
 from clusterproof.checker.check.complete import with_audit
-from clusterproof.checker.inputs.targets.subject import Subject
 from clusterproof.checker.interrupts import immediate_interrupts, was_interrupted
 from clusterproof.checker.reports.terminal.progress import ProgressLine
+from clusterproof.checker.request.subject import Subject
 from clusterproof.checker.results.cell import CellKey
 from clusterproof.checker.results.result import CheckResult
 from clusterproof.checker.results.stop_reason import StoppedBy, stopped_by
@@ -23,9 +23,16 @@ from clusterproof.checker.results.trace import Trace
 from clusterproof.checker.results.trial import Effect, Trial
 from clusterproof.checker.results.verdict import Verdict
 from clusterproof.checker.running.errors import message_and_code
-from clusterproof.checker.running.fix_trials import MAX_CHECKS, NotTried, TriedUpdate, by_key, patches_of, trial_of
 from clusterproof.checker.running.one_check import OneCheck, with_time_left
 from clusterproof.checker.running.preparation import preparation_for
+from clusterproof.checker.running.trials.fix_trials import (
+    MAX_CHECKS,
+    NotTried,
+    TriedUpdate,
+    by_key,
+    patches_of,
+    trial_of,
+)
 from clusterproof.data_classes import define
 from clusterproof.limits import LimitKind
 from clusterproof.suggested_changes import SuggestedChange
@@ -113,7 +120,7 @@ class Trials:
 
     def _own_bound(self) -> int | None:
         """The bound on the states of a short trial; None if only that of the check applies."""
-        from clusterproof.checker.recovery.large_searches import bounds_of_check  # loads the model
+        from clusterproof.checker.k8s.recovery.searches.large_searches import bounds_of_check  # loads the model
 
         of_check = bounds_of_check(self.subject.request, self.subject.system.bounds).states
         is_by_chance = _stops(self.first) & {StoppedBy.REFUTATION, StoppedBy.SECONDS}  # a faster machine counts more
@@ -129,7 +136,7 @@ class Trials:
         preparation = preparation_for(subject.asked or subject.request, subject.request, bounds, now)
         changed = subject.prepare_changed(changes, preparation)
         if cells:
-            from clusterproof.checker.recovery.selection import with_only_cells  # loads the model
+            from clusterproof.checker.k8s.recovery.selection import with_only_cells  # loads the model
 
             changed = with_only_cells(changed, cells)
         check = attrs.evolve(self.check, stop_at_first=False, verify=0, checkpoints=None, audit=False)

@@ -5,9 +5,9 @@ from __future__ import annotations
 import attrs
 
 from clusterproof.checker.answering.choice import procedure_for
-from clusterproof.checker.inputs.targets.request import Request
-from clusterproof.checker.inputs.targets.subject import Subject
 from clusterproof.checker.reports.terminal.progress import ProgressLine
+from clusterproof.checker.request.request import Request
+from clusterproof.checker.request.subject import Subject
 from clusterproof.checker.results.contradicted import with_contradictions
 from clusterproof.checker.results.result import CheckResult
 from clusterproof.checker.results.stop_reason import StoppedBy, stopped_by
@@ -39,6 +39,6 @@ def with_events_played(result: CheckResult, subject: Subject, request: Request) 
     is_interrupted = StoppedBy.USER in map(stopped_by, (subject.incomplete, *(e.cut for e in result.explorations)))
     if request.names_a_question or is_interrupted or not subject.is_cluster or subject.is_idle:
         return result
-    from clusterproof.checker.recovery.unasked import with_unasked_events  # loads the model
+    from clusterproof.checker.k8s.recovery.unasked import with_unasked_events  # loads the model
 
     return with_unasked_events(result, subject, request)

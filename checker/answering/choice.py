@@ -3,14 +3,14 @@
 from __future__ import annotations
 
 from clusterproof.checker.answering.of_properties import PropertyProcedure
-from clusterproof.checker.answering.procedure import Procedure
-from clusterproof.checker.inputs.targets.request import Request
+from clusterproof.checker.request.request import Request
+from clusterproof.checker.running.procedure import Procedure
 
 
 def procedure_for(request: Request) -> Procedure:
     """The procedure that answers a request."""
     if request.events:
-        from clusterproof.checker.answering.of_events import EventProcedure  # loads the model
+        from clusterproof.checker.k8s.recovery.procedure import EventProcedure  # loads the model
 
         return EventProcedure()
     return PropertyProcedure()

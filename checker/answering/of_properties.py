@@ -5,17 +5,17 @@ from __future__ import annotations
 from collections.abc import Sequence
 from typing import TYPE_CHECKING
 
-from clusterproof.checker.answering.procedure import Procedure
-from clusterproof.checker.inputs.targets.division import divided
-from clusterproof.checker.inputs.targets.ranges import scopes_of
-from clusterproof.checker.inputs.targets.request import Request
-from clusterproof.checker.inputs.targets.resolving import resolve
-from clusterproof.checker.inputs.targets.subject import Part, Preparation, Subject
+from clusterproof.checker.answering.resolving import resolve
 from clusterproof.checker.interrupts import deferred_interrupts
 from clusterproof.checker.reports.terminal.progress import ProgressLine
+from clusterproof.checker.request.division import divided
+from clusterproof.checker.request.ranges import scopes_of
+from clusterproof.checker.request.request import Request
+from clusterproof.checker.request.subject import Part, Preparation, Subject
 from clusterproof.checker.results.result import CheckResult
 from clusterproof.checker.running.joined_properties import joined
 from clusterproof.checker.running.one_check import OneCheck
+from clusterproof.checker.running.procedure import Procedure
 from clusterproof.checker.search.shared.machines import Machines
 
 if TYPE_CHECKING:  # Hypothesis is slow to load
@@ -40,7 +40,7 @@ class PropertyProcedure(Procedure):
     ) -> tuple[CheckResult, Subject]:
         """Search each group, or else the whole system."""
         if subject.groups:
-            from clusterproof.checker.running.separate_groups import check_groups  # slow to import
+            from clusterproof.checker.running.groups.separate_groups import check_groups  # slow to import
 
             return check_groups(subject, check, progress, machines)
         on_refuted = progress.on_refuted or (progress.note_refuted if subject.system.stepwise else None)

@@ -7,10 +7,10 @@ from collections.abc import Sequence
 from attrs import Factory
 
 from clusterproof.checker import work_clock
-from clusterproof.checker.inputs.targets.subject import Subject
 from clusterproof.checker.interrupts import dropped_when, was_interrupted
+from clusterproof.checker.request.subject import Subject
 from clusterproof.checker.running.errors import message_and_code
-from clusterproof.checker.running.fix_trials import NotTried, TriedUpdate
+from clusterproof.checker.running.trials.fix_trials import NotTried, TriedUpdate
 from clusterproof.data_classes import define
 from clusterproof.deadlines import Overdue
 from clusterproof.suggested_changes import SuggestedChange
@@ -37,11 +37,11 @@ class Updates:
         return self.known[key]
 
     def _tried(self, changes: tuple[SuggestedChange, ...]) -> TriedUpdate:
-        from clusterproof.checker.inputs.clusters.patching import restarted_workloads  # loads the model
+        from clusterproof.checker.k8s.cluster.patching import restarted_workloads  # loads the model
 
         if not (names := restarted_workloads(changes)):
             return TriedUpdate(changes=changes)
-        from clusterproof.checker.answering.update_trials import tried_update  # loads the drill
+        from clusterproof.checker.k8s.drill.update_trials import tried_update  # loads the drill
 
         if was_interrupted():
             raise NotTried(WAS_INTERRUPTED)

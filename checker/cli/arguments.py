@@ -12,9 +12,9 @@ from clusterproof.checker.cli.drill_options import add_drill_options
 from clusterproof.checker.cli.input_options import add_consent_options, add_input_options, input_fields
 from clusterproof.checker.cli.ray_option import add_ray_option
 from clusterproof.checker.cli.shared_options import add_cores_option, add_finding_options, add_list
-from clusterproof.checker.inputs.targets import request as requests
-from clusterproof.checker.inputs.targets.errors import UsageError, unknown
-from clusterproof.checker.inputs.targets.request import DRAIN, ActionChoice, Request
+from clusterproof.checker.request import request as requests
+from clusterproof.checker.request.errors import UsageError, unknown
+from clusterproof.checker.request.request import DRAIN, ActionChoice, Request
 
 TARGET_HELP = "a built-in system, a check file, a folder of manifests, or FILE.py:system"
 

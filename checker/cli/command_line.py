@@ -11,9 +11,9 @@ from collections.abc import Sequence
 from contextlib import suppress
 
 from clusterproof.checker.cli.arguments import COMMANDS, parse
-from clusterproof.checker.inputs.targets.errors import Place, UsageError, one_line, shown
 from clusterproof.checker.reports.terminal.output import NOT_WRITTEN, standard_output
 from clusterproof.checker.reports.terminal.workflow_log import guarded_log, is_github, send_command
+from clusterproof.checker.request.errors import Place, UsageError, one_line, shown
 from clusterproof.checker.running.errors import INTERNAL_ERROR, USAGE_ERROR, message_and_code, place_of
 from clusterproof.checker.signals import interrupted_by_signals
 

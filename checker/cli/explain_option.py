@@ -6,14 +6,14 @@ import sys
 from collections.abc import Sequence
 from textwrap import fill
 
-from clusterproof.checker.inputs.targets.errors import unknown
 from clusterproof.checker.reports.terminal.layout import Terminal
+from clusterproof.checker.request.errors import unknown
 from clusterproof.checker.results.codes import CODES_OF_CHECKS, CODES_OF_REPORTS
 
 
 def explain_codes(codes: Sequence[str]) -> int:
     """Print the entries, and return the exit code. Raises UsageError."""
-    from clusterproof.checker.drill.reference.entries import entries  # loads the model
+    from clusterproof.checker.k8s.drill.reference.entries import entries  # loads the model
 
     width, known = Terminal.of(sys.stdout).width, entries()
     of_checks = CODES_OF_CHECKS | CODES_OF_REPORTS

@@ -13,17 +13,17 @@ from typing import Any
 
 from attrs import evolve
 
-from clusterproof.checker.drill.change.environments import ReviewPlan, planned_review
-from clusterproof.checker.drill.change.ledger import trees_of
-from clusterproof.checker.drill.change.reading import Versions, with_rendering
-from clusterproof.checker.inputs.repository.isolation.border import repository_of
-from clusterproof.checker.inputs.repository.memo import Memo
-from clusterproof.checker.inputs.repository.revisions import Repository
-from clusterproof.checker.inputs.targets.errors import UsageError
-from clusterproof.checker.inputs.targets.programs import KUSTOMIZE, STANDARD_INPUT
-from clusterproof.checker.inputs.targets.request import Request
-from clusterproof.checker.inputs.targets.resolving import expanded
+from clusterproof.checker.answering.resolving import expanded
+from clusterproof.checker.k8s.drill.change.environments import ReviewPlan, planned_review
+from clusterproof.checker.k8s.drill.change.ledger import trees_of
+from clusterproof.checker.k8s.drill.change.reading import Versions, with_rendering
+from clusterproof.checker.k8s.reading.revisions import Repository
 from clusterproof.checker.reports.files.destinations import check_destinations
+from clusterproof.checker.repository.isolation.border import repository_of
+from clusterproof.checker.repository.memo import Memo
+from clusterproof.checker.request.errors import UsageError
+from clusterproof.checker.request.programs import KUSTOMIZE, STANDARD_INPUT
+from clusterproof.checker.request.request import Request
 from clusterproof.checker.stages import stage
 from clusterproof.paths import relative_path
 from clusterproof.wording import dashed

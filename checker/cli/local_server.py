@@ -15,8 +15,8 @@ from http import HTTPStatus
 from http.server import BaseHTTPRequestHandler, ThreadingHTTPServer
 from typing import Any
 
-from clusterproof.checker.inputs.targets.errors import UsageError
-from clusterproof.checker.inputs.targets.request import is_number
+from clusterproof.checker.request.errors import UsageError
+from clusterproof.checker.request.request import is_number
 
 HOST = "127.0.0.1"
 MAX_BYTES = 1_000_000

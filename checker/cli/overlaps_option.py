@@ -9,13 +9,10 @@ from pathlib import Path
 
 import attrs
 
-from clusterproof.checker.drill.simulate.parallel import Runner
-from clusterproof.checker.inputs.targets.command_lines import command_of
-from clusterproof.checker.inputs.targets.omissions import unread_count
-from clusterproof.checker.inputs.targets.request import Request
-from clusterproof.checker.overlaps.report.files import write_traces
-from clusterproof.checker.overlaps.report.whole import Presentation, joined_reports, overlaps_report
-from clusterproof.checker.overlaps.run import EXAMPLES, Effort, planned_overlaps
+from clusterproof.checker.k8s.drill.simulate.parallel import Runner
+from clusterproof.checker.k8s.overlaps.report.files import write_traces
+from clusterproof.checker.k8s.overlaps.report.whole import Presentation, joined_reports, overlaps_report
+from clusterproof.checker.k8s.overlaps.run import EXAMPLES, Effort, planned_overlaps
 from clusterproof.checker.reports.conclusion.baseline import read_baseline
 from clusterproof.checker.reports.conclusion.expected import ExpectedFindings
 from clusterproof.checker.reports.conclusion.reason import Reason
@@ -24,6 +21,9 @@ from clusterproof.checker.reports.files.evidence_files import Evidence
 from clusterproof.checker.reports.report_files import Report
 from clusterproof.checker.reports.terminal.layout import Terminal
 from clusterproof.checker.reports.terminal.progress import ProgressLine
+from clusterproof.checker.request.command_lines import command_of
+from clusterproof.checker.request.omissions import unread_count
+from clusterproof.checker.request.request import Request
 from clusterproof.checker.running.one_search import OneSearch
 
 

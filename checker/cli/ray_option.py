@@ -9,8 +9,8 @@ from contextlib import ExitStack, contextmanager
 from importlib.util import find_spec
 from typing import TYPE_CHECKING
 
-from clusterproof.checker.inputs.targets.errors import UsageError
 from clusterproof.checker.interrupts import immediate_interrupts
+from clusterproof.checker.request.errors import UsageError
 from clusterproof.wording import counted
 
 if TYPE_CHECKING:

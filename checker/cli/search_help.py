@@ -85,14 +85,14 @@ class HelpAll(argparse.Action):
 
 
 def _event_names(texts: SearchHelp) -> str:
-    from clusterproof.checker.inputs.clusters.events.catalogue import CHECKED_EVENTS, EVENTS  # it loads the model
+    from clusterproof.checker.k8s.events.catalogue import CHECKED_EVENTS, EVENTS  # it loads the model
 
     names = [event.name for event in EVENTS] if texts.is_drill else CHECKED_EVENTS
     return "events:\n" + _wrapped("  ", ", ".join(names))
 
 
 def _drilled_events() -> str:
-    from clusterproof.checker.inputs.clusters.events.catalogue import EVENTS  # it loads the model
+    from clusterproof.checker.k8s.events.catalogue import EVENTS  # it loads the model
 
     lines = aligned([(event.name, event.says) for event in EVENTS])
     return "".join(["events:\n", *(f"  {line}\n" for line in lines)])

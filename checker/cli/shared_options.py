@@ -4,9 +4,9 @@ from __future__ import annotations
 
 import argparse
 
-from clusterproof.checker.inputs.targets.errors import UsageError
-from clusterproof.checker.inputs.targets.request import is_number
 from clusterproof.checker.reports.report_files import REPORT_FILES
+from clusterproof.checker.request.errors import UsageError
+from clusterproof.checker.request.request import is_number
 from clusterproof.checker.search.processes.tasks import cores
 
 

@@ -14,8 +14,8 @@ from typing import Any, Literal
 import attrs
 
 from clusterproof.checker.conformance.driver import DriverError
-from clusterproof.checker.inputs.targets.errors import unknown
 from clusterproof.checker.logs.values import can_be_paired, is_same, key_names, names_another_class, records_in
+from clusterproof.checker.request.errors import unknown
 from clusterproof.containers import Map, Table
 from clusterproof.data_classes import define, frozen
 from clusterproof.runtime.instances import text_of

@@ -9,7 +9,7 @@ from collections.abc import Collection, Iterable
 from typing import Any, TypeVar
 
 from clusterproof.checker.conformance.driver import HOOKS, INVISIBLE, Driver, DriverError
-from clusterproof.checker.inputs.targets.errors import unknown
+from clusterproof.checker.request.errors import unknown
 from clusterproof.components import Action
 from clusterproof.data_classes import frozen
 from clusterproof.runtime.instances import text_of

@@ -12,8 +12,8 @@ from clusterproof.checker.conformance.comparison import without_none
 from clusterproof.checker.conformance.moves import Move
 from clusterproof.checker.conformance.oracle import Explanations, Oracle, OracleResult
 from clusterproof.checker.conformance.session import CallResult, own_line
-from clusterproof.checker.inputs.targets.errors import shown
 from clusterproof.checker.render.escape import printable
+from clusterproof.checker.request.errors import shown
 from clusterproof.components import Action
 from clusterproof.data_classes import define, frozen
 from clusterproof.wording import counted

@@ -5,9 +5,9 @@ from __future__ import annotations
 from collections.abc import Iterable, Mapping
 from typing import Any
 
-from clusterproof.checker.inputs.targets.errors import UsageError, inside, unknown
 from clusterproof.checker.logs.events import NOT_LOGGED, Event
 from clusterproof.checker.logs.values import fits, key_names
+from clusterproof.checker.request.errors import UsageError, inside, unknown
 from clusterproof.components import Action
 from clusterproof.runtime.instances import text_of
 from clusterproof.runtime.shapes import Shape, ids_text

@@ -21,10 +21,10 @@ from typing import Any
 import attrs
 from attrs import field
 
-from clusterproof.checker.inputs.targets.errors import MAX_WORD_LENGTH, Place, UsageError, one_line
 from clusterproof.checker.logs.events import NOT_LOGGED, Event
 from clusterproof.checker.logs.names import Names
 from clusterproof.checker.logs.values import CLASS
+from clusterproof.checker.request.errors import MAX_WORD_LENGTH, Place, UsageError, one_line
 from clusterproof.data_classes import define
 from clusterproof.errors import UserCodeError
 from clusterproof.runtime.instances import text_of

@@ -5,12 +5,12 @@ from __future__ import annotations
 from collections.abc import Iterator
 from typing import Any
 
-from clusterproof.checker.inputs.targets.errors import shown
 from clusterproof.checker.logs.nodes import Guesses
 from clusterproof.checker.logs.reasons import Nearest
 from clusterproof.checker.logs.validation import LogVerdict, Validation
 from clusterproof.checker.logs.whole_log import LogResult
 from clusterproof.checker.render.escape import printable
+from clusterproof.checker.request.errors import shown
 from clusterproof.runtime.instances import text_of
 from clusterproof.wording import counted
 

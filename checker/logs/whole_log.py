@@ -7,7 +7,6 @@ from collections.abc import Iterable, Iterator, Sequence
 from contextlib import closing
 from typing import Any
 
-from clusterproof.checker.inputs.targets.errors import Place, UsageError, unknown
 from clusterproof.checker.logs.clock import Clock
 from clusterproof.checker.logs.events import NOT_LOGGED, Event
 from clusterproof.checker.logs.names import Names
@@ -18,6 +17,7 @@ from clusterproof.checker.logs.search import Limits
 from clusterproof.checker.logs.store import Store
 from clusterproof.checker.logs.successors import Successors
 from clusterproof.checker.logs.validation import LogVerdict, Validation, checked_properties, validate_stream
+from clusterproof.checker.request.errors import Place, UsageError, unknown
 from clusterproof.components import Action
 from clusterproof.data_classes import frozen
 from clusterproof.stepping import Machine

@@ -8,21 +8,21 @@ from typing import Any
 
 import pytest
 
-from clusterproof.checker.drill.change.judging import with_weaknesses
-from clusterproof.checker.drill.model.outcome import Outcome
-from clusterproof.checker.drill.planning import planned_drill
-from clusterproof.checker.drill.report.coverage import gaps_of
-from clusterproof.checker.drill.report.story import action_text, line_text
-from clusterproof.checker.drill.report.words import cell, circumstances
-from clusterproof.checker.drill.result import DrillResult
-from clusterproof.checker.drill.run import DrillPlan
-from clusterproof.checker.drill.simulate.parallel import Runner
-from clusterproof.checker.inputs.clusters.events.catalogue import Event
-from clusterproof.checker.inputs.targets.request import Request
+from clusterproof.checker.k8s.drill.change.judging import with_weaknesses
+from clusterproof.checker.k8s.drill.model.outcome import Outcome
+from clusterproof.checker.k8s.drill.planning import planned_drill
+from clusterproof.checker.k8s.drill.report.coverage import gaps_of
+from clusterproof.checker.k8s.drill.report.story import action_text, line_text
+from clusterproof.checker.k8s.drill.report.words import cell, circumstances
+from clusterproof.checker.k8s.drill.result import DrillResult
+from clusterproof.checker.k8s.drill.run import DrillPlan
+from clusterproof.checker.k8s.drill.simulate.parallel import Runner
+from clusterproof.checker.k8s.events.catalogue import Event
 from clusterproof.checker.pytest_plugin.items import ConclusionItem, FileItem, gap_items
 from clusterproof.checker.render.escape import printable
 from clusterproof.checker.reports.conclusion.gaps import omission_gaps
 from clusterproof.checker.reports.terminal.progress import ProgressLine
+from clusterproof.checker.request.request import Request
 from clusterproof.checker.search.processes.tasks import cores
 from clusterproof.checker.testing import PropertyFailed
 from clusterproof.data_classes import define

@@ -9,17 +9,17 @@ from typing import Any
 
 import pytest
 
-from clusterproof.checker.inputs.targets.request import Request
-from clusterproof.checker.overlaps.in_tests import report_for_tests
-from clusterproof.checker.overlaps.report.answers import gaps_of
-from clusterproof.checker.overlaps.report.screen import finding_lines
-from clusterproof.checker.overlaps.run import planned_overlaps
+from clusterproof.checker.k8s.overlaps.in_tests import report_for_tests
+from clusterproof.checker.k8s.overlaps.report.answers import gaps_of
+from clusterproof.checker.k8s.overlaps.report.screen import finding_lines
+from clusterproof.checker.k8s.overlaps.run import planned_overlaps
 from clusterproof.checker.pytest_plugin.items import FileItem, gap_items
 from clusterproof.checker.render.escape import printable
 from clusterproof.checker.reports.conclusion.acceptance import OVERLAP
 from clusterproof.checker.reports.report_files import Report
 from clusterproof.checker.reports.terminal.layout import Terminal
 from clusterproof.checker.reports.words import from_here
+from clusterproof.checker.request.request import Request
 
 
 def overlap_items(parent: pytest.File, request: Request, directory: Path | None) -> Iterator[pytest.Item]:

@@ -6,7 +6,7 @@ import os
 import sys
 import traceback
 
-from clusterproof.checker.inputs.targets.errors import Place, UsageError, one_line
+from clusterproof.checker.request.errors import Place, UsageError, one_line
 from clusterproof.checker.search.shared.memory import address_limit, no_memory
 from clusterproof.errors import ImpureError, SpecError, UserCodeError
 

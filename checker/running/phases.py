@@ -15,10 +15,10 @@ from attrs import field
 from clusterproof.checker import work_clock
 from clusterproof.checker.explore import ScopeChoice
 from clusterproof.checker.explore.focus import Focus
-from clusterproof.checker.inputs.targets.request import Request
-from clusterproof.checker.inputs.targets.subject import Preparation, Subject
 from clusterproof.checker.reports.conclusion.expected import ExpectedFindings
 from clusterproof.checker.reports.terminal.progress import ProgressLine
+from clusterproof.checker.request.request import Request
+from clusterproof.checker.request.subject import Preparation, Subject
 from clusterproof.checker.results.result import CheckResult
 from clusterproof.checker.results.stop_reason import (
     FIRST_REFUTATION,
@@ -29,13 +29,13 @@ from clusterproof.checker.results.stop_reason import (
     stopped_by,
 )
 from clusterproof.checker.results.verdict import Verdict
-from clusterproof.checker.running.confirming import with_confirmation
-from clusterproof.checker.running.fix_trials import AnyTrials, TryUpdate, with_trials
-from clusterproof.checker.running.joined_groups import in_requested_order
+from clusterproof.checker.running.groups.confirming import with_confirmation
+from clusterproof.checker.running.groups.joined_groups import in_requested_order
+from clusterproof.checker.running.groups.joined_searches import is_late, joined_searches
 from clusterproof.checker.running.joined_properties import joined
-from clusterproof.checker.running.joined_searches import is_late, joined_searches
 from clusterproof.checker.running.one_search import OneSearch
-from clusterproof.checker.running.random_trials import RandomTrials
+from clusterproof.checker.running.trials.fix_trials import AnyTrials, TryUpdate, with_trials
+from clusterproof.checker.running.trials.random_trials import RandomTrials
 from clusterproof.checker.running.unexplored import unexplored
 from clusterproof.data_classes import define
 

@@ -2,8 +2,8 @@
 
 from __future__ import annotations
 
-from clusterproof.checker.inputs.targets.request import Request
-from clusterproof.checker.inputs.targets.subject import Preparation
+from clusterproof.checker.request.request import Request
+from clusterproof.checker.request.subject import Preparation
 from clusterproof.system import Bounds
 
 

@@ -5,7 +5,7 @@ from __future__ import annotations
 from clusterproof.checker.check.assumptions import assumptions_of
 from clusterproof.checker.check.obligations import Obligations
 from clusterproof.checker.check.selection import result_for
-from clusterproof.checker.inputs.targets.subject import Subject
+from clusterproof.checker.request.subject import Subject
 from clusterproof.checker.results.result import CheckResult
 from clusterproof.checker.results.verdict import Verdict
 from clusterproof.runtime.compiled import Compiled

@@ -1,8 +1,8 @@
 """The findings that do not fail a test."""
 
-from clusterproof.checker.drill.names import drill_names
-from clusterproof.checker.inputs.targets.subject import Subject
+from clusterproof.checker.answering.drill_names import drill_names
 from clusterproof.checker.reports.conclusion.expected import ExpectedFindings, accepted_of
+from clusterproof.checker.request.subject import Subject
 
 
 def expected_in_tests(subject: Subject) -> ExpectedFindings:

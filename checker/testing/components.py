@@ -7,9 +7,13 @@ from typing import Any, Concatenate, ParamSpec
 
 import attrs
 
-from clusterproof.checker.inputs.clusters.own_components import admit_own_actions
-from clusterproof.checker.inputs.clusters.planted_actions import action_named, planted_actions, with_changed_components
-from clusterproof.checker.inputs.targets.errors import UsageError
+from clusterproof.checker.k8s.cluster.scope.own_components import admit_own_actions
+from clusterproof.checker.k8s.cluster.scope.planted_actions import (
+    action_named,
+    planted_actions,
+    with_changed_components,
+)
+from clusterproof.checker.request.errors import UsageError
 from clusterproof.checker.testing.building import source_of, system_of
 from clusterproof.components import Action, Component, unbounded
 from clusterproof.models.kubernetes.cluster import COMPONENTS

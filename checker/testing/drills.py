@@ -9,27 +9,27 @@ from pathlib import Path
 import attrs
 
 from clusterproof.checker.atomic_files import write_atomically
-from clusterproof.checker.drill.outcomes.cluster_drill import with_scenes
-from clusterproof.checker.drill.outcomes.player import Player
-from clusterproof.checker.drill.planning import planned_drill
-from clusterproof.checker.drill.report.html_report import drill_document
-from clusterproof.checker.drill.report.notes import says
-from clusterproof.checker.drill.report.screen import Screen
-from clusterproof.checker.drill.result import DrillResult
-from clusterproof.checker.drill.rules.reading import idle_acceptance
-from clusterproof.checker.drill.run import DrillPlan
-from clusterproof.checker.drill.simulate.parallel import Runner
-from clusterproof.checker.drill.traces import refuse_large, write_traces
-from clusterproof.checker.inputs.targets.argument_types import FilePath, ManifestsArgument
-from clusterproof.checker.inputs.targets.errors import UsageError
-from clusterproof.checker.inputs.targets.python_arguments import one_or_several
-from clusterproof.checker.inputs.targets.reading_sources import rendered_for_test
-from clusterproof.checker.inputs.targets.request import ALL_EVENTS
+from clusterproof.checker.k8s.drill.outcomes.cluster_drill import with_scenes
+from clusterproof.checker.k8s.drill.outcomes.player import Player
+from clusterproof.checker.k8s.drill.planning import planned_drill
+from clusterproof.checker.k8s.drill.report.html_report import drill_document
+from clusterproof.checker.k8s.drill.report.notes import says
+from clusterproof.checker.k8s.drill.report.screen import Screen
+from clusterproof.checker.k8s.drill.result import DrillResult
+from clusterproof.checker.k8s.drill.rules.reading import idle_acceptance
+from clusterproof.checker.k8s.drill.run import DrillPlan
+from clusterproof.checker.k8s.drill.simulate.parallel import Runner
+from clusterproof.checker.k8s.drill.traces import refuse_large, write_traces
+from clusterproof.checker.k8s.reading.python_arguments import one_or_several
+from clusterproof.checker.k8s.reading.reading_sources import rendered_for_test
 from clusterproof.checker.render.html.page import page
 from clusterproof.checker.reports.conclusion.answers import Answer, all_findings
 from clusterproof.checker.reports.terminal.layout import Terminal
 from clusterproof.checker.reports.terminal.output import not_written
 from clusterproof.checker.reports.words import from_here
+from clusterproof.checker.request.argument_types import FilePath, ManifestsArgument
+from clusterproof.checker.request.errors import UsageError
+from clusterproof.checker.request.request import ALL_EVENTS
 from clusterproof.checker.search.replay.replay import ReplayError
 from clusterproof.checker.testing.building import InOneLine, request_from
 from clusterproof.checker.testing.failures import WIDTH, PropertyFailed, SpecWarning, folder_of_test, row

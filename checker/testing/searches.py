@@ -9,8 +9,8 @@ from types import EllipsisType
 from typing import TYPE_CHECKING, Any
 
 from clusterproof.checker.check.complete import AUTO_ORDERS, check_system
-from clusterproof.checker.inputs.targets.argument_types import FilePath
-from clusterproof.checker.inputs.targets.errors import UsageError
+from clusterproof.checker.request.argument_types import FilePath
+from clusterproof.checker.request.errors import UsageError
 from clusterproof.checker.results.result import CheckResult
 from clusterproof.checker.search.shared.memory import rare_collections
 from clusterproof.checker.search.shared.time_left import SECONDS_AFTER_FAILURE
@@ -164,7 +164,7 @@ def explore_overlaps(
         UsageError: for another system.
     """
     __tracebackhide__ = True
-    from clusterproof.checker.overlaps import in_tests, run  # loads the drill
+    from clusterproof.checker.k8s.overlaps import in_tests, run  # loads the drill
     from clusterproof.checker.testing.conventions import default_seed
 
     seed = default_seed("ci") if seed is None else seed

@@ -8,9 +8,9 @@ from typing import Any
 
 import attrs
 
-from clusterproof.checker.inputs.targets.argument_types import Fault, FilePath, ManifestsArgument, UserAction
-from clusterproof.checker.inputs.targets.errors import UsageError
-from clusterproof.checker.inputs.targets.request import Budget
+from clusterproof.checker.request.argument_types import Fault, FilePath, ManifestsArgument, UserAction
+from clusterproof.checker.request.errors import UsageError
+from clusterproof.checker.request.request import Budget
 from clusterproof.checker.testing.building import build_system, request_from
 from clusterproof.claims import Property
 from clusterproof.components import Component
@@ -71,7 +71,7 @@ def system_from(
         SpecError, UserCodeError: for a wrong specification.
     """
     __tracebackhide__ = True
-    from clusterproof.checker.inputs.targets.python_arguments import one_or_several  # loads the model
+    from clusterproof.checker.k8s.reading.python_arguments import one_or_several  # loads the model
 
     names, own = _names_and_own(one_or_several(properties))
     keys: dict[str, Any] = {"target": target, "manifests": manifests, "drill": {"kinds": kinds} if kinds else None}

@@ -16,12 +16,12 @@ from support.kubernetes.builder import as_text
 from support.strategies.clusters.parts import App, DrawnCluster, Health
 from support.strategies.clusters.running import Running
 
-from clusterproof.checker.recovery.alone import action_of, one_placement
-from clusterproof.checker.recovery.capacity.losses import CountedLoss
-from clusterproof.checker.recovery.plan import EventPlan
-from clusterproof.checker.recovery.questions import Question, with_questions
+from clusterproof.checker.k8s.recovery.alone import action_of, one_placement
+from clusterproof.checker.k8s.recovery.capacity.losses import CountedLoss
+from clusterproof.checker.k8s.recovery.plan import EventPlan
+from clusterproof.checker.k8s.recovery.questions import Question, with_questions
+from clusterproof.checker.k8s.simulator.scenarios import Scenario, ScenarioPlayer
 from clusterproof.checker.results.capacity import Fit
-from clusterproof.checker.search.cluster_simulator.scenarios import Scenario, ScenarioPlayer
 from clusterproof.checker.search.simulator.records import OutOfIdsError
 from clusterproof.checker.testing.building import source_of
 from clusterproof.groups import grouped

@@ -17,9 +17,9 @@ from support.kubernetes.builder import Object
 from support.kubernetes.tight_clusters import limits_of
 from support.strategies.clusters.parts import DrawnCluster, Owner
 
-from clusterproof.checker.recovery.room import bound, whole_cluster
-from clusterproof.checker.recovery.room.way_back import WayBack
-from clusterproof.checker.recovery.room.witnesses import Witnesses
+from clusterproof.checker.k8s.recovery.room import bound, whole_cluster
+from clusterproof.checker.k8s.recovery.room.way_back import WayBack
+from clusterproof.checker.k8s.recovery.room.witnesses import Witnesses
 from clusterproof.checker.results.verdict import Verdict
 
 MAX_STATES = 4_000

@@ -20,7 +20,7 @@ from support.kubernetes.builder import as_text
 from support.strategies.clusters.drawing import busy_dump
 from support.strategies.clusters.running import Running
 
-from clusterproof.checker.recovery.capacity import losses, moving
+from clusterproof.checker.k8s.recovery.capacity import losses, moving
 from clusterproof.checker.results.capacity import Fit
 
 pytestmark = pytest.mark.slow

@@ -54,11 +54,11 @@ from support.kubernetes.builder import (
 from support.kubernetes.drills import drill_cells
 from support.kubernetes.texts import load_document_texts
 
-from clusterproof.checker.inputs.clusters.facts.argo_rollouts import ROLLOUTS
-from clusterproof.checker.inputs.clusters.facts.dependencies.discovery import find_dependencies
-from clusterproof.checker.inputs.clusters.facts.finding import facts_in
-from clusterproof.checker.inputs.clusters.facts.record import FactKind
-from clusterproof.checker.inputs.targets.request import Request
+from clusterproof.checker.k8s.cluster.facts.argo_rollouts import ROLLOUTS
+from clusterproof.checker.k8s.cluster.facts.dependencies.discovery import find_dependencies
+from clusterproof.checker.k8s.cluster.facts.finding import facts_in
+from clusterproof.checker.k8s.cluster.facts.record import FactKind
+from clusterproof.checker.request.request import Request
 
 pytestmark = [pytest.mark.slow, pytest.mark.usefixtures("in_empty_folder")]
 

@@ -13,11 +13,11 @@ from support.kubernetes.group_manifests import AWAY_FROM, service, workload
 
 from clusterproof.checker.answering.checking import check_subject
 from clusterproof.checker.answering.preparing import prepare_subject
-from clusterproof.checker.inputs.targets.request import ActionChoice, FaultChoice, Request
-from clusterproof.checker.inputs.targets.subject import Subject
 from clusterproof.checker.reports.terminal.progress import ProgressLine
+from clusterproof.checker.request.request import ActionChoice, FaultChoice, Request
+from clusterproof.checker.request.subject import Subject
 from clusterproof.checker.results.verdict import Verdict
-from clusterproof.checker.running import separate_groups
+from clusterproof.checker.running.groups import separate_groups
 from clusterproof.models.kubernetes.check_scope import Scope
 from clusterproof.models.kubernetes.setup.initial import shares
 

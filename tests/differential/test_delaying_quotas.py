@@ -14,10 +14,12 @@ from support.kubernetes.recovery import proof_of, systems_of
 from support.kubernetes.small_clusters import OF_SPECS, small
 
 from clusterproof import System, testing
-from clusterproof.checker.inputs.clusters import quota_reach
-from clusterproof.checker.recovery import delaying_quotas, event_search, proving
-from clusterproof.checker.recovery.plan import WorkloadGroup
-from clusterproof.checker.recovery.scenarios.beside_proofs import RunsBesideProofs
+from clusterproof.checker.k8s.cluster import quota_reach
+from clusterproof.checker.k8s.recovery import proving
+from clusterproof.checker.k8s.recovery.caveats import delaying_quotas
+from clusterproof.checker.k8s.recovery.plan import WorkloadGroup
+from clusterproof.checker.k8s.recovery.scenarios.beside_proofs import RunsBesideProofs
+from clusterproof.checker.k8s.recovery.searches import event_search
 from clusterproof.models.kubernetes.one_way_needs import Delay, with_delays, without_uncordon
 
 pytestmark = [pytest.mark.slow, pytest.mark.usefixtures("in_empty_folder")]
@@ -56,7 +58,7 @@ def blind(monkeypatch):
         return ()
 
     monkeypatch.setattr(proving, "played_alone", passing)
-    monkeypatch.setattr("clusterproof.checker.recovery.variants.played_alone", lambda *_: ())
+    monkeypatch.setattr("clusterproof.checker.k8s.recovery.variants.played_alone", lambda *_: ())
     monkeypatch.setattr(RunsBesideProofs, "_wanted", lambda *_: set())
 
 
@@ -301,7 +303,7 @@ def test_a_pinned_pod_waits_for_the_finalizer_of_a_neighbour(pods, web, expected
 def test_no_simulation_answers_for_a_failure_without_the_quota(monkeypatch, fails_apart, expected):
     """If the joined search then exceeds its allowance, the cell does not pass."""
     monkeypatch.setattr(event_search, "_needs_the_quota", lambda search, _: fails_apart and search.group.under_quota)
-    monkeypatch.setattr("clusterproof.checker.recovery.large_searches.MAX_WORK", 400)
+    monkeypatch.setattr("clusterproof.checker.k8s.recovery.searches.large_searches.MAX_WORK", 400)
     Path("app.yaml").write_text(as_text(API, WEB, workload("db"), quota({"pods": 4})))
     Path("a.check.yaml").write_text("manifests: [app.yaml]\nevents: [upgrade]\nlarge_searches: simulate\n")
 

@@ -14,8 +14,8 @@ from support.kubernetes.small_clusters import SmallCluster, small, small_cluster
 
 from clusterproof import Claims, System, always, claim
 from clusterproof.checker.check import check_system
+from clusterproof.checker.k8s.simulator import placements
 from clusterproof.checker.results.verdict import Verdict
-from clusterproof.checker.search.cluster_simulator import placements
 from clusterproof.checker.search.symmetry.exchanged import may_depend_on_names, with_exchanged_states
 from clusterproof.checker.search.symmetry.state_keys import StateKeys
 from clusterproof.checker.testing.building import as_pinned

@@ -10,10 +10,10 @@ import pytest
 from support.harness.effort import seeds
 from support.kubernetes.dumps import Object, condition, container, node, pod, workload
 
-from clusterproof.checker.drill.model.outcome import Placement, Source
-from clusterproof.checker.drill.outcomes.player import Player
-from clusterproof.checker.drill.planning import planned_drill
-from clusterproof.checker.inputs.targets.request import DrillChoice, Request
+from clusterproof.checker.k8s.drill.model.outcome import Placement, Source
+from clusterproof.checker.k8s.drill.outcomes.player import Player
+from clusterproof.checker.k8s.drill.planning import planned_drill
+from clusterproof.checker.request.request import DrillChoice, Request
 from clusterproof.models.kubernetes.components.endpoints import answers
 
 pytestmark = pytest.mark.slow

@@ -9,7 +9,7 @@ import pytest
 from support.harness.commands import Ran, run_command
 from support.kubernetes.group_manifests import AWAY_FROM, service, workload
 
-from clusterproof.checker.running import separate_groups
+from clusterproof.checker.running.groups import separate_groups
 
 NO_FAULTS = ("--fault", "stop-control-plane=0", "--fault", "crash-container=0")
 TWO = (workload("web"), service("web"), workload("db"))

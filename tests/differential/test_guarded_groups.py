@@ -8,9 +8,10 @@ from support.harness.commands import run_on
 from support.harness.effort import is_thorough
 from support.kubernetes.builder import HOSTNAME, apart, app, budget, quota, webhook, with_metadata, workload
 
-from clusterproof.checker.recovery import event_search, guarantees
-from clusterproof.checker.recovery.additions import Additions
-from clusterproof.checker.recovery.plan import Promise
+from clusterproof.checker.k8s.recovery.caveats import guarantees
+from clusterproof.checker.k8s.recovery.caveats.additions import Additions
+from clusterproof.checker.k8s.recovery.plan import Promise
+from clusterproof.checker.k8s.recovery.searches import event_search
 from clusterproof.models.kubernetes import one_way_needs
 
 pytestmark = pytest.mark.slow
@@ -60,8 +61,8 @@ LARGE = ("circle", "open circle", "chain", "needs the uncordon", "two pods anywh
 @pytest.fixture
 def cells(in_empty_folder, monkeypatch):
     """Return a function that gives the cells of an input, without the simulator, which would hide a false proof."""
-    monkeypatch.setattr("clusterproof.checker.recovery.proving.played_alone", lambda *_: ())
-    monkeypatch.setattr("clusterproof.checker.recovery.variants.played_alone", lambda *_: ())
+    monkeypatch.setattr("clusterproof.checker.k8s.recovery.proving.played_alone", lambda *_: ())
+    monkeypatch.setattr("clusterproof.checker.k8s.recovery.variants.played_alone", lambda *_: ())
 
     def checked(name: str, *options: str):
         event, objects, *_ = INPUTS[name]

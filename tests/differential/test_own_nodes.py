@@ -13,7 +13,7 @@ from support.kubernetes import builder
 from support.kubernetes.builder import ZONE
 from support.kubernetes.tight_clusters import Asked, in_pool, limits_of, rolling, sized, worker
 
-from clusterproof.checker.inputs.clusters import own_nodes
+from clusterproof.checker.k8s.cluster.nodes import own_nodes
 
 PREFERRED = "preferredDuringSchedulingIgnoredDuringExecution"
 _IN_A_ZONE = {"topologyKey": ZONE, "labelSelector": {"matchLabels": {"app": "web"}}}

@@ -30,8 +30,8 @@ from support.kubernetes.clusters import (
 
 from clusterproof import System
 from clusterproof.checker.check import check_system
+from clusterproof.checker.k8s.simulator.placements import SIMULATED
 from clusterproof.checker.results.verdict import Verdict
-from clusterproof.checker.search.cluster_simulator.placements import SIMULATED
 from clusterproof.checker.search.shared.memo import remember
 from clusterproof.checker.search.symmetry.exchanged import with_exchanged_states
 from clusterproof.checker.testing import system_from

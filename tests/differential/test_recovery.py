@@ -16,11 +16,11 @@ from support.kubernetes.small_clusters import TIES, SmallCluster, small, small_c
 
 from clusterproof import Bounds, Component, System, require, weak
 from clusterproof.checker.check import check_system
+from clusterproof.checker.k8s.simulator import placements
 from clusterproof.checker.results.reductions import Reduction
 from clusterproof.checker.results.result import CheckResult
 from clusterproof.checker.results.stop_reason import StoppedBy, stopped_by
 from clusterproof.checker.results.verdict import Verdict, combined
-from clusterproof.checker.search.cluster_simulator import placements
 from clusterproof.checker.search.engines import choice
 from clusterproof.checker.search.engines.termination import engine, random_runs
 from clusterproof.checker.search.engines.termination.reduced_steps import DeclinedError

@@ -16,8 +16,8 @@ from repo.test_diagnostics_reference import ENTRIES, objects_of
 from support.harness.commands import run_command
 from support.kubernetes.drills import drill_cells
 
-from clusterproof.checker.drill.reference.entries import is_dump
-from clusterproof.checker.inputs.clusters.events.catalogue import CHECKED_EVENTS
+from clusterproof.checker.k8s.drill.reference.entries import is_dump
+from clusterproof.checker.k8s.events.catalogue import CHECKED_EVENTS
 from clusterproof.checker.results.codes import CODES
 
 pytestmark = pytest.mark.slow

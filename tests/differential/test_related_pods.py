@@ -7,8 +7,8 @@ from random import Random
 import pytest
 from support.kubernetes.builder import HOSTNAME, as_text
 
-from clusterproof.checker.inputs.clusters.inputs import read_inputs
-from clusterproof.checker.inputs.targets.request import Request
+from clusterproof.checker.k8s.cluster.inputs import read_inputs
+from clusterproof.checker.request.request import Request
 from clusterproof.groups import grouped, reachable
 from clusterproof.models.kubernetes.decisions.related_pods import RuleIndex
 from clusterproof.models.kubernetes.decisions.scheduler import is_constrained_by

@@ -13,8 +13,9 @@ from support.strategies.clusters.drawing import manifests
 from support.strategies.clusters.features import autoscaled, daemon_under_quota, zonal_disks
 from support.strategies.clusters.parts import Drawn
 
-from clusterproof.checker.inputs.clusters import whole
-from clusterproof.checker.recovery import group_keys, guards, planning
+from clusterproof.checker.k8s.cluster import whole
+from clusterproof.checker.k8s.recovery import group_keys, planning
+from clusterproof.checker.k8s.recovery.caveats import guards
 
 pytestmark = pytest.mark.slow
 

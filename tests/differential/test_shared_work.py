@@ -11,9 +11,9 @@ from support.kubernetes import builder
 from support.kubernetes.small_clusters import SmallCluster, small, small_clusters
 
 from clusterproof import Bounds
-from clusterproof.checker.inputs.clusters.events.catalogue import EVENTS_OF_ALL
-from clusterproof.checker.recovery.event_search import EventResult, EventSearch
-from clusterproof.checker.recovery.plan import EventPlan
+from clusterproof.checker.k8s.events.catalogue import EVENTS_OF_ALL
+from clusterproof.checker.k8s.recovery.plan import EventPlan
+from clusterproof.checker.k8s.recovery.searches.event_search import EventResult, EventSearch
 from clusterproof.checker.results.verdict import Verdict
 from clusterproof.checker.running.one_check import OneCheck
 from clusterproof.checker.search.engines import choice

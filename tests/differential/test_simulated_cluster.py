@@ -16,8 +16,8 @@ from support.kubernetes import builder
 from support.kubernetes import dependencies as needing
 from support.kubernetes.clusters import CLAIMED, daemon_set, job, manifests, quota, stateful_set
 
-from clusterproof.checker.search.cluster_simulator import proxy_representatives, scheduler_index
-from clusterproof.checker.search.cluster_simulator.simulated_cluster import SimulatedCluster
+from clusterproof.checker.k8s.simulator import proxy_representatives, scheduler_index
+from clusterproof.checker.k8s.simulator.simulated_cluster import SimulatedCluster
 from clusterproof.checker.search.replay.building import build_run
 from clusterproof.checker.search.replay.replay import replay_steps
 from clusterproof.models.kubernetes import api

@@ -27,7 +27,7 @@ from support.kubernetes.clusters import (
 from support.kubernetes.variety import ANTI_AFFINITY, PROBE
 
 from clusterproof import Component, choose, require
-from clusterproof.checker.search.cluster_simulator.placements import SIMULATED, SIMULATED_AS_IN_0_6
+from clusterproof.checker.k8s.simulator.placements import SIMULATED, SIMULATED_AS_IN_0_6
 from clusterproof.checker.search.shared.memo import remember
 from clusterproof.checker.search.symmetry.exchanged import with_exchanged_states
 from clusterproof.checker.search.walks.starts import Starts

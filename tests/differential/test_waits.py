@@ -25,7 +25,7 @@ from support.kubernetes.builder import (
     workload,
 )
 
-from clusterproof.checker.recovery.additions import Additions
+from clusterproof.checker.k8s.recovery.caveats.additions import Additions
 
 pytestmark = [pytest.mark.slow, pytest.mark.usefixtures("in_empty_folder")]
 

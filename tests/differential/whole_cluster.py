@@ -19,9 +19,9 @@ from support.strategies.clusters.parts import DrawnCluster, Form, Health, Node, 
 
 from clusterproof import Bounds, Map, evolve
 from clusterproof.checker.check import check_system
-from clusterproof.checker.inputs.clusters.events.catalogue import CHECKED_EVENTS
-from clusterproof.checker.inputs.targets.release import NEWEST_MODEL
-from clusterproof.checker.inputs.targets.subject import Preparation, Subject
+from clusterproof.checker.k8s.events.catalogue import CHECKED_EVENTS
+from clusterproof.checker.request.release import NEWEST_MODEL
+from clusterproof.checker.request.subject import Preparation, Subject
 from clusterproof.checker.results.result import PropertyResult
 from clusterproof.checker.results.verdict import Verdict
 from clusterproof.checker.testing.building import source_of

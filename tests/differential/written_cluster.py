@@ -14,16 +14,16 @@ from support.kubernetes.builder import as_text
 from support.strategies.clusters.parts import Drawn
 
 from clusterproof import Bounds
-from clusterproof.checker.inputs.clusters.events.catalogue import CHECKED_EVENTS
-from clusterproof.checker.inputs.clusters.placement import Placement
-from clusterproof.checker.inputs.targets.release import NEWEST_MODEL
-from clusterproof.checker.inputs.targets.subject import Preparation, Subject
-from clusterproof.checker.recovery.alone import moves_for
-from clusterproof.checker.recovery.questions import Question
-from clusterproof.checker.recovery.scenarios.choosing import chosen_scenario, fixed_pick
-from clusterproof.checker.recovery.scenarios.starts import Start, has_drained
-from clusterproof.checker.running.simulation import Simulation
-from clusterproof.checker.search.cluster_simulator.scenarios import Scenario
+from clusterproof.checker.k8s.cluster.placement import Placement
+from clusterproof.checker.k8s.events.catalogue import CHECKED_EVENTS
+from clusterproof.checker.k8s.recovery.alone import moves_for
+from clusterproof.checker.k8s.recovery.questions import Question
+from clusterproof.checker.k8s.recovery.scenarios.choosing import chosen_scenario, fixed_pick
+from clusterproof.checker.k8s.recovery.scenarios.starts import Start, has_drained
+from clusterproof.checker.k8s.simulator.scenarios import Scenario
+from clusterproof.checker.k8s.simulator.simulation import Simulation
+from clusterproof.checker.request.release import NEWEST_MODEL
+from clusterproof.checker.request.subject import Preparation, Subject
 from clusterproof.checker.testing.building import source_of
 from clusterproof.models.kubernetes.setup.initial.pod_pools import pod_pools
 from clusterproof.models.kubernetes.state import Cluster

@@ -8,8 +8,8 @@ from typing import Any
 import attrs
 from observed.recording import Counts, Recording
 
-from clusterproof.checker.inputs.clusters.events.script import EventStep
-from clusterproof.checker.search.cluster_simulator.simulated_cluster import SimulatedCluster
+from clusterproof.checker.k8s.events.script import EventStep
+from clusterproof.checker.k8s.simulator.simulated_cluster import SimulatedCluster
 from clusterproof.models.kubernetes import api
 from clusterproof.models.kubernetes.api.topology import NodeSpec, Topology
 from clusterproof.models.kubernetes.check_scope import FaultBudget, Scope

@@ -13,8 +13,8 @@ import pytest
 from observed.control_plane import ControlPlane
 from support.kubernetes.builder import apart, read, spread, workload
 
-from clusterproof.checker.inputs.clusters.edits import edits_json
-from clusterproof.checker.inputs.clusters.facts.targets import CheckedTargets
+from clusterproof.checker.k8s.cluster.facts.targets import CheckedTargets
+from clusterproof.checker.repository.fixes.edits import edits_json
 from clusterproof.models.kubernetes.explain.catalogue.rollouts import stop_first
 from clusterproof.models.kubernetes.explain.catalogue.spread import over_workers, share_workers
 from clusterproof.models.kubernetes.explain.catalogue.starts import start_in_parallel

@@ -12,12 +12,13 @@ from support.kubernetes.aimed_inputs import AIMED, API, HIGH, IS_HIGH, NO_SURGE,
 from support.kubernetes.builder import HOSTNAME, ZONE
 from support.kubernetes.tight_clusters import Asked, in_pool, running, sized, worker
 
-from clusterproof.checker.inputs.clusters import dumped_pods, own_nodes
-from clusterproof.checker.recovery import planning
-from clusterproof.checker.recovery.room import bound, counting, pods, settling
-from clusterproof.checker.recovery.room.load import Load
-from clusterproof.checker.recovery.room.shared_drains import SharedDrains
-from clusterproof.checker.recovery.room.way_back import Premise, WayBack
+from clusterproof.checker.k8s.cluster import dumped_pods
+from clusterproof.checker.k8s.cluster.nodes import own_nodes
+from clusterproof.checker.k8s.recovery import planning
+from clusterproof.checker.k8s.recovery.room import bound, counting, pods, settling
+from clusterproof.checker.k8s.recovery.room.load import Load
+from clusterproof.checker.k8s.recovery.room.shared_drains import SharedDrains
+from clusterproof.checker.k8s.recovery.room.way_back import Premise, WayBack
 
 POOLS = [worker("n1", 1000, "a", pool="a"), worker("n2", 1000, "b", pool="b")]
 FRONT = {"tier": "front"}

@@ -19,9 +19,9 @@ from support.kubernetes.builder import app
 from support.kubernetes.drills import drill
 
 from clusterproof.checker.cli import main
-from clusterproof.checker.drill.reference.entries import MESSAGES, entries, is_dump
-from clusterproof.checker.drill.rules.table import RULES
-from clusterproof.checker.mistakes.notes import Severity
+from clusterproof.checker.k8s.drill.reference.entries import MESSAGES, entries, is_dump
+from clusterproof.checker.k8s.drill.rules.table import RULES
+from clusterproof.checker.k8s.mistakes.notes import Severity
 from clusterproof.checker.results.codes import CODES, CODES_OF_REPORTS
 from clusterproof.models.kubernetes.manifests.patches import merged
 
@@ -156,7 +156,7 @@ def message_of(code, data, screen):
 
 
 def test_every_code_has_an_example():
-    """Each cause and each rule has an entry in checker/drill/reference/examples.yaml, and no two share a name."""
+    """Each cause and each rule has an entry in checker/k8s/drill/reference/examples.yaml, and no two share a name."""
     assert sorted(ENTRIES) == sorted([*CODES, *RULES])
 
 

@@ -7,11 +7,11 @@ import re
 import pytest
 
 from clusterproof.checker.cli import main
-from clusterproof.checker.inputs.clusters import node_pools
-from clusterproof.checker.inputs.clusters.cluster_scope import DRAIN_FLAGS
-from clusterproof.checker.inputs.clusters.parameters import SIZES
-from clusterproof.checker.inputs.clusters.settings import BY_KEY, SETTINGS
-from clusterproof.checker.inputs.clusters.traffic import TIMES
+from clusterproof.checker.k8s.cluster.nodes import node_pools
+from clusterproof.checker.k8s.cluster.scope.cluster_scope import DRAIN_FLAGS
+from clusterproof.checker.k8s.cluster.scope.parameters import SIZES
+from clusterproof.checker.k8s.cluster.scope.settings import BY_KEY, SETTINGS
+from clusterproof.checker.k8s.cluster.scope.traffic import TIMES
 
 ROWS = [setting for settings in SETTINGS.values() for setting in settings]
 HEAD = """\

@@ -21,7 +21,7 @@ from support.kubernetes.builder import app, as_text, budget
 
 from clusterproof.checker.cli import main
 from clusterproof.checker.cli.arguments import parse
-from clusterproof.checker.reports.starter.workflow import CheckStep, workflow_text
+from clusterproof.checker.k8s.init.workflow import CheckStep, workflow_text
 from clusterproof.testing import PropertyFailed
 
 # check-jsonschema contains these schemas, so no network is needed.

@@ -25,7 +25,7 @@ from support.kubernetes.builder import (
 from support.kubernetes.checked_dumps import stored
 from support.kubernetes.tight_clusters import limits_of, not_ready, operated, running, sized, workers
 
-from clusterproof.checker.recovery import planning
+from clusterproof.checker.k8s.recovery import planning
 from clusterproof.checker.results.account import Exemption
 
 pytestmark = [pytest.mark.slow, pytest.mark.usefixtures("in_empty_folder")]

@@ -26,7 +26,7 @@ from support.kubernetes.builder import (
 from support.kubernetes.drills import drill
 
 from clusterproof.checker.cli import main
-from clusterproof.checker.running import fix_trials
+from clusterproof.checker.running.trials import fix_trials
 from clusterproof.models.kubernetes.explain.catalogue.fix import Fix
 from clusterproof.models.kubernetes.explain.diagnosis import admission
 from clusterproof.suggested_changes import SuggestedChange

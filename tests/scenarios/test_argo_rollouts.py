@@ -24,8 +24,8 @@ from support.kubernetes.builder import (
 )
 
 from clusterproof.checker.cli import main
-from clusterproof.checker.inputs.clusters import inputs
-from clusterproof.checker.inputs.targets.release import Release
+from clusterproof.checker.k8s.cluster import inputs
+from clusterproof.checker.request.release import Release
 
 pytestmark = [pytest.mark.slow, pytest.mark.usefixtures("in_empty_folder")]
 

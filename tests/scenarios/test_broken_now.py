@@ -20,7 +20,7 @@ from support.kubernetes.tight_clusters import (
     workers,
 )
 
-from clusterproof.checker.recovery.cells import is_false_start
+from clusterproof.checker.k8s.recovery.cells import is_false_start
 from clusterproof.checker.results.verdict import Verdict
 
 pytestmark = pytest.mark.slow

@@ -7,8 +7,8 @@ from support.kubernetes.checked_dumps import checked, verdicts_of
 from support.kubernetes.tight_clusters import in_pool, operated, priority_class, running, worker, workers
 
 from clusterproof.checker.interrupts import dropped_when
-from clusterproof.checker.recovery import planning
-from clusterproof.checker.recovery.room import witnesses
+from clusterproof.checker.k8s.recovery import planning
+from clusterproof.checker.k8s.recovery.room import witnesses
 from clusterproof.checker.results.capacity import Fit
 from clusterproof.deadlines import Overdue
 

@@ -17,9 +17,9 @@ from support.harness.effort import repeated, run_seed
 from support.kubernetes.builder import apart, as_text, budget, claim, mounts, node, thing, webhook, workload
 
 from clusterproof.checker.cli import main
+from clusterproof.checker.k8s.recovery import proving
+from clusterproof.checker.k8s.recovery.searches.event_search import EventSearch
 from clusterproof.checker.pytest_plugin import check_files
-from clusterproof.checker.recovery import proving
-from clusterproof.checker.recovery.event_search import EventSearch
 from clusterproof.checker.results.stop_reason import states_bound
 from clusterproof.testing import PropertyFailed, SpecWarning, check, system_from
 

@@ -33,11 +33,11 @@ from support.kubernetes.builder import (
 )
 
 from clusterproof.checker.cli import main
-from clusterproof.checker.inputs.targets.request import Request
-from clusterproof.checker.inputs.targets.subject import Preparation
-from clusterproof.checker.recovery.group_keys import GroupKeys
-from clusterproof.checker.recovery.plan import EventPlan, WorkloadGroup
-from clusterproof.checker.recovery.planning import events_subject
+from clusterproof.checker.k8s.recovery.group_keys import GroupKeys
+from clusterproof.checker.k8s.recovery.plan import EventPlan, WorkloadGroup
+from clusterproof.checker.k8s.recovery.planning import events_subject
+from clusterproof.checker.request.request import Request
+from clusterproof.checker.request.subject import Preparation
 
 pytestmark = pytest.mark.usefixtures("in_empty_folder")
 
@@ -170,10 +170,8 @@ def test_no_search_reads_what_the_key_leaves_out(checkout: Checkout) -> None:
     left_out = {"image", "command_line", "environment", "annotations", "data", "written", "others"}
     left_out |= {"made", "not_modelled", "described", "facts"}
     model = ("components", "state", "decisions", "recovery", "setup/initial")
-    folders = [*(f"models/kubernetes/{each}" for each in model), "properties", "checker/recovery"]
-    files = (
-        file for each in (*folders, "checker/search/cluster_simulator") for file in (checkout.root / each).rglob("*.py")
-    )
+    folders = [*(f"models/kubernetes/{each}" for each in model), "properties", "checker/k8s/recovery"]
+    files = (file for each in (*folders, "checker/k8s/simulator") for file in (checkout.root / each).rglob("*.py"))
     planning = ("group_keys", "planning", "left_out", "guarded_groups", "selection", "counting", "records")
     found = {
         f"{file.stem}.{each.attr}"

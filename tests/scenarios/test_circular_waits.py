@@ -11,8 +11,9 @@ from support.harness.commands import Ran, run_on
 from support.kubernetes.builder import app, as_text, budget, env, init, probe, said, webhook, workload
 
 from clusterproof.checker.cli import main
-from clusterproof.checker.inputs.clusters.events.catalogue import CHECKED_EVENTS
-from clusterproof.checker.recovery import large_searches, proving
+from clusterproof.checker.k8s.events.catalogue import CHECKED_EVENTS
+from clusterproof.checker.k8s.recovery import proving
+from clusterproof.checker.k8s.recovery.searches import large_searches
 from clusterproof.testing import system_from
 
 pytestmark = [pytest.mark.slow, pytest.mark.usefixtures("in_empty_folder")]

@@ -25,9 +25,9 @@ from support.kubernetes.builder import (
 )
 
 from clusterproof.checker.cli import main
-from clusterproof.checker.drill.change.judging import since_version
-from clusterproof.checker.drill.result import DrillResult
-from clusterproof.checker.recovery import large_searches
+from clusterproof.checker.k8s.drill.change.judging import since_version
+from clusterproof.checker.k8s.drill.result import DrillResult
+from clusterproof.checker.k8s.recovery.searches import large_searches
 from clusterproof.checker.reports.conclusion.answers import Answer
 
 pytestmark = pytest.mark.slow
@@ -230,7 +230,7 @@ def test_an_open_cell_of_a_passing_drill_is_news(commented: Commented, monkeypat
         answers = since_version(new, old)
         return [evolve(each, state="no answer") if each.name == "worker-lost" else each for each in answers]
 
-    monkeypatch.setattr("clusterproof.checker.drill.change.run.since_version", with_open_cell)
+    monkeypatch.setattr("clusterproof.checker.k8s.drill.change.run.since_version", with_open_cell)
     code, text = commented(WEB, {"k8s/web.yaml": as_text(app("web", {"image": "web:2"}))})
 
     assert (code, "No answer for 1 cell, such as worker-lost" in text) == (1, True)

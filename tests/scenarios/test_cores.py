@@ -16,7 +16,7 @@ PROGRAM = """
 import sys
 from clusterproof.checker.search.processes import tasks as processes
 from clusterproof.checker.cli import main
-from clusterproof.checker.recovery import proving
+from clusterproof.checker.k8s.recovery import proving
 
 proving.GROUPS_PER_PROCESS = 1  # so that other processes simulate even these few
 FILES = {"--json": "result.json", "--html": "page.html", "--sarif": "result.sarif", "--junit": "result.xml"}

@@ -24,8 +24,8 @@ from support.kubernetes.builder import (
 from support.kubernetes.full_nodes import asking, cell_of, checked, nodes
 
 from clusterproof.checker.cli import main
-from clusterproof.checker.recovery import large_searches
-from clusterproof.checker.recovery.room import whole_cluster
+from clusterproof.checker.k8s.recovery.room import whole_cluster
+from clusterproof.checker.k8s.recovery.searches import large_searches
 from clusterproof.models.kubernetes.manifests.limits import MAX_NODES
 
 pytestmark = [pytest.mark.slow, pytest.mark.usefixtures("in_empty_folder")]

@@ -10,7 +10,7 @@ from support.harness.commands import run_command
 from support.kubernetes.group_manifests import service, workload
 
 from clusterproof.checker.cli import main
-from clusterproof.checker.search.cluster_simulator.simulated_cluster import SimulatedCluster
+from clusterproof.checker.k8s.simulator.simulated_cluster import SimulatedCluster
 
 pytestmark = pytest.mark.slow
 

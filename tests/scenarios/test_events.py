@@ -34,7 +34,7 @@ from support.kubernetes.event_pairs import PAIR_OF_EVENT, TOLERATES_ALL, edge
 
 from clusterproof.checker.cli import main
 from clusterproof.checker.results.stop_reason import seconds_bound
-from clusterproof.checker.running.joined_groups import GroupResult, stopped
+from clusterproof.checker.running.groups.joined_groups import GroupResult, stopped
 from clusterproof.checker.running.one_check import OneCheck
 from clusterproof.checker.running.unexplored import unexplored
 from clusterproof.testing import PropertyFailed, check, explore, system_from
@@ -93,7 +93,7 @@ def test_the_flawed_version_fails_and_the_mended_one_passes(flaw, command):
 @pytest.mark.parametrize("flaw", PAIRS)
 def test_the_search_needs_no_simulator(flaw, monkeypatch):
     """The search refutes each flaw by itself, so that no proof rests on the simulated runs."""
-    monkeypatch.setattr("clusterproof.checker.recovery.proving.played_alone", lambda *_: ())
+    monkeypatch.setattr("clusterproof.checker.k8s.recovery.proving.played_alone", lambda *_: ())
     event, flawed, _ = PAIRS[flaw]
 
     assert set(cells(run_on(f"check --event {event}", *flawed).data).values()) == {"REFUTED"}
@@ -129,7 +129,7 @@ def test_a_finding_says_that_its_disk_is_assumed():
 
 def test_a_broken_placement_blames_no_event(monkeypatch):
     """Pods that never start on different nodes come before a rollout that hangs, which is still named."""
-    monkeypatch.setattr("clusterproof.checker.recovery.proving.played_alone", lambda *_: ())
+    monkeypatch.setattr("clusterproof.checker.k8s.recovery.proving.played_alone", lambda *_: ())
     sharing = workload("web", replicas=2, pod=mounts("data"))
     found = run_on(
         "check --event rollout --event upgrade", workload("db", pod=mounts("own")), sharing, disk(), disk("own")
@@ -375,7 +375,7 @@ def test_an_interrupted_simulation_is_named(monkeypatch):
     def interrupted(*_):
         raise KeyboardInterrupt
 
-    monkeypatch.setattr("clusterproof.checker.recovery.unasked.played_alone", interrupted)
+    monkeypatch.setattr("clusterproof.checker.k8s.recovery.unasked.played_alone", interrupted)
     found = run_on("check", edge(1))
 
     assert (found.code, "Ctrl-C ended the simulation of events" in found.said) == (0, True)

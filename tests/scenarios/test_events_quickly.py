@@ -10,7 +10,7 @@ from support.kubernetes.builder import as_text
 from support.kubernetes.checked_dumps import checked
 from support.kubernetes.event_pairs import PAIR_OF_EVENT
 
-from clusterproof.checker.inputs.clusters.events.catalogue import CHECKED_EVENTS
+from clusterproof.checker.k8s.events.catalogue import CHECKED_EVENTS
 
 pytestmark = pytest.mark.parametrize("event", CHECKED_EVENTS)
 

@@ -14,17 +14,17 @@ from support.kubernetes.group_manifests import AWAY_FROM, budget, service, workl
 from clusterproof import Bounds
 from clusterproof.checker.answering.exploring import explore_subject, has_gaps
 from clusterproof.checker.answering.preparing import prepare_for_walks
-from clusterproof.checker.inputs.targets.request import ActionChoice, FaultChoice, Request
-from clusterproof.checker.inputs.targets.subject import Subject
+from clusterproof.checker.answering.reexecution import execute_again
 from clusterproof.checker.reports.diagnostics.findings import finding_sections, findings
 from clusterproof.checker.reports.terminal.layout import Terminal
 from clusterproof.checker.reports.terminal.progress import ProgressLine
+from clusterproof.checker.request.request import ActionChoice, FaultChoice, Request
+from clusterproof.checker.request.subject import Subject
 from clusterproof.checker.results.result import CheckResult
 from clusterproof.checker.results.trace import Trace
 from clusterproof.checker.results.verdict import Verdict
-from clusterproof.checker.running.confirming import NOT_CONFIRMED, with_confirmation
+from clusterproof.checker.running.groups.confirming import NOT_CONFIRMED, with_confirmation
 from clusterproof.checker.running.one_search import OneSearch
-from clusterproof.checker.running.reexecution import execute_again
 
 pytestmark = pytest.mark.slow
 

@@ -18,11 +18,11 @@ from support.kubernetes.clusters import deployment, service
 from clusterproof.checker import work_clock
 from clusterproof.checker.answering import check_trials
 from clusterproof.checker.cli import main
-from clusterproof.checker.inputs.clusters import patching
+from clusterproof.checker.k8s.cluster import patching
 from clusterproof.checker.reports.conclusion.expected import ExpectedFindings
 from clusterproof.checker.results.result import CheckResult
 from clusterproof.checker.results.stop_reason import seconds_bound
-from clusterproof.checker.running import fix_trials
+from clusterproof.checker.running.trials import fix_trials
 
 pytestmark = pytest.mark.slow
 

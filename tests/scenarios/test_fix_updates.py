@@ -26,7 +26,7 @@ from support.kubernetes.builder import (
     workload,
 )
 
-from clusterproof.checker.answering import update_trials
+from clusterproof.checker.k8s.drill import update_trials
 from clusterproof.checker.search.simulator.records import StepLimitError
 from clusterproof.models.kubernetes.api.topology import ZONE
 from clusterproof.models.kubernetes.manifests.patches import merged

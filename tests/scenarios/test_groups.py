@@ -11,7 +11,7 @@ from support.harness.commands import run_command
 from support.kubernetes.group_manifests import AWAY_FROM, service, workload
 
 from clusterproof.checker.cli import main
-from clusterproof.checker.inputs.targets import request
+from clusterproof.checker.request import request
 from clusterproof.checker.search.shared import parallel
 
 pytestmark = [pytest.mark.slow, pytest.mark.usefixtures("in_empty_folder")]

@@ -12,10 +12,10 @@ from support.harness.commands import run_command
 from support.kubernetes.builder import HOSTNAME
 from support.kubernetes.dumps import budget, changed, node, pod, workload
 
-from clusterproof.checker.inputs.targets.request import Request
-from clusterproof.checker.inputs.targets.subject import Preparation
-from clusterproof.checker.recovery import planning
-from clusterproof.checker.recovery.group_keys import GroupKeys
+from clusterproof.checker.k8s.recovery import planning
+from clusterproof.checker.k8s.recovery.group_keys import GroupKeys
+from clusterproof.checker.request.request import Request
+from clusterproof.checker.request.subject import Preparation
 from clusterproof.models.kubernetes.decisions.related_pods import LabelIndex
 
 pytestmark = pytest.mark.slow

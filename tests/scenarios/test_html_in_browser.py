@@ -10,11 +10,11 @@ import pytest
 from support.harness.browser import shown
 from support.kubernetes.builder import as_text, budget, workload
 
+from clusterproof.checker.answering.resolving import resolve
 from clusterproof.checker.cli import main
 from clusterproof.checker.cli.explorer.command import Explorer
 from clusterproof.checker.cli.explorer.session import Session
-from clusterproof.checker.inputs.targets.request import Request
-from clusterproof.checker.inputs.targets.resolving import resolve
+from clusterproof.checker.request.request import Request
 
 pytestmark = pytest.mark.slow
 

@@ -26,7 +26,7 @@ from support.kubernetes.builder import (
 from clusterproof.checker.answering import check_trials
 from clusterproof.checker.cli import main
 from clusterproof.checker.reports.files import html_report
-from clusterproof.checker.running import confirming
+from clusterproof.checker.running.groups import confirming
 from clusterproof.checker.search.engines.learned.graphs.compressed_graph import CompressedGraph
 from clusterproof.checker.search.simulator import Simulator
 
@@ -76,7 +76,7 @@ def verdicts(found) -> list[str]:
 
 def test_planning_ends_without_a_check(press):
     """Ctrl-C after the last group was planned is not lost."""
-    steps = press("recovery.planning.excused_lines")
+    steps = press("k8s.recovery.planning.excused_lines")
 
     ran = check("--event upgrade", *BLOCKED)
 
@@ -87,12 +87,12 @@ def test_planning_ends_without_a_check(press):
 @pytest.mark.parametrize(
     ("stage", "objects"),
     [
-        ("recovery.guards.Guards.divided_plan", GUARDED),
-        ("recovery.guarantees.with_audit", GUARDED),
-        ("running.simulation.Simulation.broken_by", BLOCKED),
-        ("recovery.variants.played_alone", SCALED),
-        ("recovery.room.witnesses.Witnesses._played", FULL),
-        ("recovery.event_search.EventSearch.searched", SCALED),
+        ("k8s.recovery.caveats.guards.Guards.divided_plan", GUARDED),
+        ("k8s.recovery.caveats.guarantees.with_audit", GUARDED),
+        ("k8s.simulator.simulation.Simulation.broken_by", BLOCKED),
+        ("k8s.recovery.variants.played_alone", SCALED),
+        ("k8s.recovery.room.witnesses.Witnesses._played", FULL),
+        ("k8s.recovery.searches.event_search.EventSearch.searched", SCALED),
     ],
 )
 def test_a_stage_ends_at_once(press, stage, objects):
@@ -119,13 +119,13 @@ def test_an_audit_ends_at_once(press, audit, options):
 
 def test_a_finding_of_a_simulation_is_kept(press):
     """The report has what the screen has already shown, although the group's simulations have not ended."""
-    press("recovery.proving.report_refuted")
+    press("k8s.recovery.proving.report_refuted")
     found = check("--event upgrade", *BLOCKED)
 
     assert (found.data["exit_code"], sorted(verdicts(found.data))) == (1, ["REFUTED", "UNDETERMINED"])
 
 
-@pytest.mark.parametrize("stage", ["recovery.proving.joined_cells", "cli.commands.check.check_report"])
+@pytest.mark.parametrize("stage", ["k8s.recovery.proving.joined_cells", "cli.commands.check.check_report"])
 def test_a_late_signal_loses_no_report(press, stage):
     """After the last search, Ctrl-C changes no verdict, and the files are written."""
     press(stage)
@@ -135,7 +135,7 @@ def test_a_late_signal_loses_no_report(press, stage):
 
 def test_a_dropped_stage_is_named(press):
     """No reason of a verdict says that Ctrl-C came, so a warning does."""
-    press("recovery.proving.joined_cells")
+    press("k8s.recovery.proving.joined_cells")
 
     ran = check("--event upgrade --try-fixes off", *BLOCKED)
 
@@ -148,7 +148,7 @@ def test_a_crowded_cluster_keeps_its_finding(press, monkeypatch):
     crowded = (workload(name, container=requests(cpu="1500m"), replicas=2) for name in "ab")
     nodes = (node(name, size={"cpu": "4", "memory": "8Gi", "pods": "110"}) for name in ("n1", "n2", "n3"))
     monkeypatch.setattr(confirming, "SECONDS_AFTER_CTRL_C", math.inf)
-    press("running.separate_groups.with_confirmation")
+    press("running.groups.separate_groups.with_confirmation")
     found = check("--fault crash-node=1 --property service-available --try-fixes off", *crowded, service("a"), *nodes)
 
     assert (found.data["interrupted"], found.data["exit_code"]) == (True, 1)
@@ -159,7 +159,7 @@ def test_half_a_trial_is_no_trial(press, monkeypatch):
     check_subject = check_trials.check_subject
 
     def with_a_signal(*given):
-        press("recovery.event_search.with_audit")
+        press("k8s.recovery.searches.event_search.with_audit")
         return check_subject(*given)
 
     monkeypatch.setattr(check_trials, "check_subject", with_a_signal)
@@ -181,11 +181,11 @@ def test_the_page_gets_few_stories(press, monkeypatch):
 @pytest.mark.parametrize(
     "stage",
     [
-        "drill.run.with_remedies",
-        "drill.run.with_questions",
-        "drill.fixes.trials._Search.fixes",
-        "drill.run.confirmed",
-        "drill.run.cures_of",
+        "k8s.drill.run.with_remedies",
+        "k8s.drill.run.with_questions",
+        "k8s.drill.fixes.trials._Search.fixes",
+        "k8s.drill.run.confirmed",
+        "k8s.drill.run.cures_of",
     ],
 )
 def test_a_drill_ends_at_once(press, stage):
@@ -199,7 +199,7 @@ def test_a_drill_ends_at_once(press, stage):
 
 def test_written_fixes_are_not_tried_in_part(press):
     """A drill that was interrupted says nothing about the files."""
-    press("drill.written_fixes.planned_drill")
+    press("k8s.drill.written_fixes.planned_drill")
     found = drills.drill("upgrade", app(replicas=2), budget(maxUnavailable=0), options="--write-fixes fixes")
 
     assert "The files were not tried, because the drill was interrupted." in found.err
@@ -211,7 +211,7 @@ def test_a_cell_is_not_ok_before_its_guess_was_tried(press):
     objects = app(pod=mounts("data"))
     assert drills.drill_cells("rollout", objects).cell()["feared"]
 
-    press("drill.run.with_feared")
+    press("k8s.drill.run.with_feared")
     found = drills.drill_cells("rollout", objects)
 
     assert (found.code, found.outage()[0]) == (3, "no answer")

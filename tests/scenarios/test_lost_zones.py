@@ -23,9 +23,9 @@ from support.kubernetes.builder import (
 )
 
 from clusterproof.checker.cli import main
-from clusterproof.checker.recovery import proving
-from clusterproof.checker.recovery.room.records import no_room
-from clusterproof.checker.search.cluster_simulator.scenarios import ScenarioPlayer
+from clusterproof.checker.k8s.recovery import proving
+from clusterproof.checker.k8s.recovery.room.records import no_room
+from clusterproof.checker.k8s.simulator.scenarios import ScenarioPlayer
 from clusterproof.checker.search.simulator import LimitError
 from clusterproof.excuses import Excuse
 from clusterproof.models.kubernetes.api.topology import ETCD_ROLE, ZONE

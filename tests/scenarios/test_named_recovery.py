@@ -20,8 +20,8 @@ from support.kubernetes.builder import (
 )
 
 from clusterproof import always
-from clusterproof.checker.recovery.additions import Additions
-from clusterproof.checker.recovery.guarantees import _ServerSearch
+from clusterproof.checker.k8s.recovery.caveats.additions import Additions
+from clusterproof.checker.k8s.recovery.caveats.guarantees import _ServerSearch
 from clusterproof.checker.testing.building import source_of
 from clusterproof.models.kubernetes.state import Cluster
 from clusterproof.testing import system_from

@@ -9,8 +9,8 @@ from support.harness.commands import run_on
 from support.kubernetes.builder import apart, app, as_text, node, webhook, workload
 
 from clusterproof.checker.cli import main
-from clusterproof.checker.recovery import guarantees
-from clusterproof.checker.recovery.event_search import EventSearch
+from clusterproof.checker.k8s.recovery.caveats import guarantees
+from clusterproof.checker.k8s.recovery.searches.event_search import EventSearch
 from clusterproof.excuses import Excuse
 from clusterproof.system import Bounds
 
@@ -69,7 +69,7 @@ def test_the_drain_of_a_lost_worker():
 @pytest.mark.parametrize("kind", ["StatefulSet", "Deployment"])
 def test_a_daemon_set_counts_only_on_the_other_workers(command, kind, monkeypatch):
     """Its other pods are unready while their database waits, which the search finds without the simulator."""
-    monkeypatch.setattr("clusterproof.checker.recovery.proving.played_alone", lambda *_: ())
+    monkeypatch.setattr("clusterproof.checker.k8s.recovery.proving.played_alone", lambda *_: ())
     objects = app(kind="DaemonSet", needs="db: readiness"), app("db", kind=kind)
 
     found = cell(f"{command} --event worker-lost --workers 2 --set dependencies=on", *objects)

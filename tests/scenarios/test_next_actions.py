@@ -13,10 +13,10 @@ import yaml
 from support.harness.commands import run_on
 from support.kubernetes.builder import app, as_text, default_class, disk, mounts, node, workload
 
-from clusterproof.checker.inputs.clusters.diffs import FIRST_STEP, SECOND_STEP
-from clusterproof.checker.inputs.clusters.events.catalogue import EVENTS
-from clusterproof.checker.overlaps import pairs
+from clusterproof.checker.k8s.events.catalogue import EVENTS
+from clusterproof.checker.k8s.overlaps import pairs
 from clusterproof.checker.reports.terminal import wait_advice
+from clusterproof.checker.repository.fixes.diffs import FIRST_STEP, SECOND_STEP
 
 pytestmark = [pytest.mark.slow, pytest.mark.usefixtures("in_empty_folder")]
 

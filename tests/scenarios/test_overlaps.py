@@ -12,16 +12,16 @@ from support.harness.checkout import Checkout
 from support.harness.commands import Ran, run_on
 from support.kubernetes.builder import apart, app, as_text, budget, node, pause, requests, said, service, workload
 
+from clusterproof.checker.answering.resolving import expanded
 from clusterproof.checker.cli import main
-from clusterproof.checker.drill.outcomes.player import Player
-from clusterproof.checker.inputs.clusters.facts.commands import Command
-from clusterproof.checker.inputs.targets.request import Request
-from clusterproof.checker.inputs.targets.resolving import expanded
-from clusterproof.checker.overlaps import limits
-from clusterproof.checker.overlaps.judging import judged
-from clusterproof.checker.overlaps.pairs import CRASH, ROLLOUT
-from clusterproof.checker.overlaps.proofs import verdict_of
-from clusterproof.checker.overlaps.run import planned_overlaps
+from clusterproof.checker.k8s.cluster.facts.commands import Command
+from clusterproof.checker.k8s.drill.outcomes.player import Player
+from clusterproof.checker.k8s.overlaps import limits
+from clusterproof.checker.k8s.overlaps.judging import judged
+from clusterproof.checker.k8s.overlaps.pairs import CRASH, ROLLOUT
+from clusterproof.checker.k8s.overlaps.proofs import verdict_of
+from clusterproof.checker.k8s.overlaps.run import planned_overlaps
+from clusterproof.checker.request.request import Request
 from clusterproof.checker.results.verdict import Verdict
 from clusterproof.checker.testing import PropertyFailed, explore_overlaps, system_from
 

@@ -10,7 +10,7 @@ import pytest
 from support.kubernetes.group_manifests import AWAY_FROM, workload
 
 from clusterproof import Bounds, Claims, SpecError, System, always, claim, reachable
-from clusterproof.checker.inputs.targets.errors import UsageError
+from clusterproof.checker.request.errors import UsageError
 from clusterproof.checker.results.reductions import Reduction
 from clusterproof.checker.testing import PropertyFailed, check, explore, system_from
 from clusterproof.models.kubernetes.state import Cluster

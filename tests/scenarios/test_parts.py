@@ -11,12 +11,12 @@ from support.harness.commands import run_command
 from support.kubernetes.group_manifests import AWAY_FROM, service, workload
 
 from clusterproof.checker.answering.preparing import prepare_subject
+from clusterproof.checker.answering.resolving import expanded
 from clusterproof.checker.cli import main
-from clusterproof.checker.inputs.targets.division import divided
-from clusterproof.checker.inputs.targets.request import Request
-from clusterproof.checker.inputs.targets.resolving import expanded
-from clusterproof.checker.inputs.targets.subject import Part
 from clusterproof.checker.reports.terminal.progress import ProgressLine
+from clusterproof.checker.request.division import divided
+from clusterproof.checker.request.request import Request
+from clusterproof.checker.request.subject import Part
 
 pytestmark = pytest.mark.usefixtures("in_empty_folder")
 

@@ -24,9 +24,9 @@ from clusterproof import (
     state,
     weak,
 )
-from clusterproof.checker.inputs.targets.errors import UsageError
+from clusterproof.checker.answering.reexecution import execute_again
 from clusterproof.checker.render.itf import read_trace
-from clusterproof.checker.running.reexecution import execute_again
+from clusterproof.checker.request.errors import UsageError
 from clusterproof.checker.testing import failure_page
 from clusterproof.testing import (
     Cluster,

@@ -18,12 +18,12 @@ from support.kubernetes.builder import apart, as_text, workload
 from support.kubernetes.check_files import DEPLOYMENT, break_it, fix_it, lay_out
 from support.systems.small import nothing_is_lost, shop
 
+from clusterproof.checker.answering.reexecution import Reexecuted
 from clusterproof.checker.check import check_system
 from clusterproof.checker.cli import main
 from clusterproof.checker.cli.commands.pin import pinned_test
-from clusterproof.checker.inputs.targets.request import ActionChoice, Request
-from clusterproof.checker.inputs.targets.subject import Subject
-from clusterproof.checker.running.reexecution import Reexecuted
+from clusterproof.checker.request.request import ActionChoice, Request
+from clusterproof.checker.request.subject import Subject
 from clusterproof.runtime.compiled import Compiled
 from clusterproof.testing import PropertyFailed
 

@@ -26,10 +26,10 @@ from support.kubernetes.builder import (
     workload,
 )
 
-from clusterproof.checker.inputs.clusters import quota_reach
-from clusterproof.checker.inputs.targets.request import ActionChoice, FaultChoice, Request
-from clusterproof.checker.inputs.targets.subject import Preparation
-from clusterproof.checker.recovery.planning import events_subject
+from clusterproof.checker.k8s.cluster import quota_reach
+from clusterproof.checker.k8s.recovery.planning import events_subject
+from clusterproof.checker.request.request import ActionChoice, FaultChoice, Request
+from clusterproof.checker.request.subject import Preparation
 from clusterproof.models.kubernetes.setup.workloads import replicas_of
 
 pytestmark = pytest.mark.usefixtures("in_empty_folder")

@@ -23,10 +23,10 @@ from support.kubernetes.builder import (
 )
 from support.kubernetes.checked_dumps import checked
 
-from clusterproof.checker.inputs.clusters.facts.reach import unknown_parts
-from clusterproof.checker.inputs.clusters.facts.reached_workloads import ReachedWorkloads
-from clusterproof.checker.inputs.clusters.facts.record import Stake
-from clusterproof.checker.inputs.targets.request import Request
+from clusterproof.checker.k8s.cluster.facts.reach import unknown_parts
+from clusterproof.checker.k8s.cluster.facts.reached_workloads import ReachedWorkloads
+from clusterproof.checker.k8s.cluster.facts.record import Stake
+from clusterproof.checker.request.request import Request
 
 FLUX, ARGO = "helm.toolkit.fluxcd.io/v2", "argoproj.io/v1alpha1"
 KUSTOMIZE = "kustomize.toolkit.fluxcd.io/v1"

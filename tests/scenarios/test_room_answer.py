@@ -10,7 +10,7 @@ from support.kubernetes.builder import apart, autoscaler, bare_pod, budget, serv
 from support.kubernetes.full_nodes import asking, checked, nodes
 
 from clusterproof.checker.cli import main
-from clusterproof.checker.recovery import proving
+from clusterproof.checker.k8s.recovery import proving
 
 pytestmark = [pytest.mark.slow, pytest.mark.usefixtures("in_empty_folder")]
 

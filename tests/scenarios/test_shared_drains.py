@@ -24,8 +24,8 @@ from support.kubernetes.builder import (
 from support.kubernetes.full_nodes import asking, cell_of, checked, nodes
 
 from clusterproof.checker.cli import main
-from clusterproof.checker.recovery import event_search, large_searches
-from clusterproof.checker.recovery.room import drains
+from clusterproof.checker.k8s.recovery.room import drains
+from clusterproof.checker.k8s.recovery.searches import event_search, large_searches
 
 pytestmark = [pytest.mark.slow, pytest.mark.usefixtures("in_empty_folder")]
 

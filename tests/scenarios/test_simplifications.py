@@ -35,9 +35,10 @@ from support.kubernetes.builder import (
 from support.kubernetes.tight_clusters import worker
 
 from clusterproof.checker.cli import main
-from clusterproof.checker.recovery import guarantees, planning, variants
-from clusterproof.checker.recovery.plan import EventPlan
-from clusterproof.checker.recovery.simplifications import Cover, Simplification
+from clusterproof.checker.k8s.recovery import planning, variants
+from clusterproof.checker.k8s.recovery.caveats import guarantees
+from clusterproof.checker.k8s.recovery.caveats.simplifications import Cover, Simplification
+from clusterproof.checker.k8s.recovery.plan import EventPlan
 from clusterproof.checker.testing.building import source_of
 from clusterproof.limits import Limit, LimitKind
 from clusterproof.testing import system_from

@@ -22,9 +22,9 @@ from support.kubernetes.builder import (
 )
 
 from clusterproof.checker.answering import check_trials
-from clusterproof.checker.recovery import large_searches
-from clusterproof.checker.running import scheduler
-from clusterproof.checker.running.simulation import Simulation
+from clusterproof.checker.k8s.recovery.searches import large_searches
+from clusterproof.checker.k8s.simulator.simulation import Simulation
+from clusterproof.checker.running.groups import scheduler
 from clusterproof.checker.search.shared.search_options import Progress
 from clusterproof.checker.search.shared.stopping import Watchdog
 from clusterproof.models.kubernetes.api.topology import NodeSpec, Topology

@@ -9,7 +9,7 @@ import sys
 import pytest
 from support.kubernetes.builder import app, as_text, job, node, quota, requests, webhook, workload
 
-from clusterproof.checker.inputs.clusters.events.catalogue import CHECKED_EVENTS
+from clusterproof.checker.k8s.events.catalogue import CHECKED_EVENTS
 from clusterproof.checker.testing.building import source_of
 from clusterproof.models.kubernetes.check_scope import EFFECTS
 from clusterproof.models.kubernetes.components.effects import Effects, Reach
@@ -36,7 +36,7 @@ def flood_zone(c: Cluster, n: NodeId) -> None:
 
 faults.FAULTS += (faults.Fault(flood_zone),)
 
-from clusterproof.checker.inputs.clusters.events.catalogue import BY_NAME, CHECKED_EVENTS
+from clusterproof.checker.k8s.events.catalogue import BY_NAME, CHECKED_EVENTS
 
 CHECKED_EVENTS["flood"] = attrs.evolve(BY_NAME["zone-lost"], name="flood", starts=("flood-zone",))
 

@@ -21,8 +21,8 @@ from support.kubernetes.builder import (
 )
 from support.kubernetes.tight_clusters import sized
 
-from clusterproof.checker.recovery import usual_placement, variants
-from clusterproof.checker.recovery.plan import EventPlan
+from clusterproof.checker.k8s.recovery import usual_placement, variants
+from clusterproof.checker.k8s.recovery.plan import EventPlan
 from clusterproof.checker.render.itf import read_trace
 
 pytestmark = [pytest.mark.slow, pytest.mark.usefixtures("in_empty_folder")]

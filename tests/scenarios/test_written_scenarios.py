@@ -28,11 +28,12 @@ from support.kubernetes.builder import (
 )
 from support.kubernetes.tight_clusters import limits_of, rolling, running, sized, workers
 
-from clusterproof.checker.inputs.targets.errors import UsageError
-from clusterproof.checker.recovery import large_searches, planning, variants
-from clusterproof.checker.recovery.scenarios import beside_proofs, exploring
-from clusterproof.checker.recovery.scenarios.choosing import fixed_pick
+from clusterproof.checker.k8s.recovery import planning, variants
+from clusterproof.checker.k8s.recovery.scenarios import beside_proofs, exploring
+from clusterproof.checker.k8s.recovery.scenarios.choosing import fixed_pick
+from clusterproof.checker.k8s.recovery.searches import large_searches
 from clusterproof.checker.render.itf import read_trace
+from clusterproof.checker.request.errors import UsageError
 from clusterproof.checker.results.trial import Effect
 from clusterproof.deadlines import Overdue
 from clusterproof.models.kubernetes.manifests import ManifestError
@@ -186,7 +187,7 @@ def test_a_cell_does_not_pass_if_the_time_ends_before_its_scenarios(monkeypatch)
 
 def test_the_choices_of_a_check_are_fixed():
     """They are the same in every process, and need no Hypothesis."""
-    module = "clusterproof.checker.recovery.scenarios"
+    module = "clusterproof.checker.k8s.recovery.scenarios"
     script = (
         f"import sys, {module}.beside_proofs; print({module}.choosing.fixed_pick(1, 'a')(range(9999)), *sys.modules)"
     )

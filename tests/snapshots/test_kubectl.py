@@ -12,7 +12,7 @@ from support.kubernetes.runs import Run
 
 from clusterproof import Timer
 from clusterproof.checker.cli.clusters.instants import instant_of_target
-from clusterproof.checker.inputs.targets.request import Request
+from clusterproof.checker.request.request import Request
 from clusterproof.models.kubernetes.components import faults, node_lifecycle, replicaset_controller, scheduler
 from clusterproof.models.kubernetes.components import taint_eviction as eviction
 from clusterproof.models.kubernetes.kubectl.api_objects.instant import Instant

@@ -5,11 +5,11 @@ from __future__ import annotations
 from itertools import combinations
 from types import SimpleNamespace
 
-from clusterproof.checker.recovery.scenarios.sentences import sentence_of
+from clusterproof.checker.k8s.recovery.scenarios.sentences import sentence_of
+from clusterproof.checker.k8s.simulator.scenarios import MadeMove, Move
 from clusterproof.checker.reports.terminal.scenario_lines import scenario_lines
 from clusterproof.checker.results.result import CheckResult
 from clusterproof.checker.results.scenarios import PlayedScenarios, Skipped
-from clusterproof.checker.search.cluster_simulator.scenarios import MadeMove, Move
 from clusterproof.models.kubernetes.components import faults, kubectl
 
 WEB, DB = "Deployment/web", "Deployment/db"

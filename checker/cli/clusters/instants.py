@@ -8,16 +8,16 @@ from typing import Any
 
 import attrs
 
-from clusterproof.checker.inputs.targets.errors import UsageError
-from clusterproof.checker.inputs.targets.request import Request, is_number
-from clusterproof.checker.inputs.targets.resolving import expanded, resolve
-from clusterproof.checker.inputs.targets.subject import Preparation
+from clusterproof.checker.answering.reexecution import Consent, execute_again, request_of
+from clusterproof.checker.answering.resolving import expanded, resolve
 from clusterproof.checker.render.itf import MAX_BYTES, TraceFileError, from_json, read_trace
 from clusterproof.checker.render.itf_reading import read_unicode
 from clusterproof.checker.reports.conclusion.unread import warn_of_unread
 from clusterproof.checker.reports.files.cluster_run import ClusterRun
+from clusterproof.checker.request.errors import UsageError
+from clusterproof.checker.request.request import Request, is_number
+from clusterproof.checker.request.subject import Preparation
 from clusterproof.checker.results.trace import DRILL, Trace
-from clusterproof.checker.running.reexecution import Consent, execute_again, request_of
 from clusterproof.checker.search.replay.whole_run import run_of
 from clusterproof.checker.search.shared.memo import remember
 from clusterproof.models.kubernetes.kubectl.api_objects.instant import Instant
@@ -90,7 +90,7 @@ def run_of_trace(path: Path, consent: Consent) -> tuple[Trace, ClusterRun]:
     """
     recorded = read_one_trace(path)
     if DRILL in recorded.run:
-        from clusterproof.checker.overlaps.replaying import played_again
+        from clusterproof.checker.k8s.overlaps.replaying import played_again
 
         trace, run = played_again(recorded, request_of(recorded, path, consent))
         return trace, ClusterRun(run)

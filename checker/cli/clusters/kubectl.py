@@ -9,12 +9,12 @@ import argparse
 import sys
 from collections.abc import Callable, Sequence
 
+from clusterproof.checker.answering.reexecution import Consent
 from clusterproof.checker.cli.arguments import Parser, request_of
 from clusterproof.checker.cli.clusters.instants import instant_of_target, run_of_trace, step_number, trace_at
-from clusterproof.checker.inputs.targets.errors import UsageError, unknown
-from clusterproof.checker.inputs.targets.request import is_number
 from clusterproof.checker.render.escape import printable
-from clusterproof.checker.running.reexecution import Consent
+from clusterproof.checker.request.errors import UsageError, unknown
+from clusterproof.checker.request.request import is_number
 from clusterproof.models.kubernetes.kubectl.api_objects.instant import Instant
 from clusterproof.models.kubernetes.kubectl.client.client import KubectlOutput
 from clusterproof.models.kubernetes.kubectl.client.get import get

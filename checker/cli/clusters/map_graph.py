@@ -8,17 +8,17 @@ from contextlib import closing
 import attrs
 import graphviz  # type: ignore[import-untyped]
 
+from clusterproof.checker.answering.resolving import expanded
 from clusterproof.checker.cli.arguments import request_of
-from clusterproof.checker.drill.planning import planned_drill
-from clusterproof.checker.drill.report.coverage import gaps_of
-from clusterproof.checker.drill.report.service_map import service_map
-from clusterproof.checker.drill.simulate.parallel import Runner
-from clusterproof.checker.inputs.targets.command_lines import command_of
-from clusterproof.checker.inputs.targets.errors import UsageError
-from clusterproof.checker.inputs.targets.request import DrillChoice, Request
-from clusterproof.checker.inputs.targets.resolving import expanded
+from clusterproof.checker.k8s.drill.planning import planned_drill
+from clusterproof.checker.k8s.drill.report.coverage import gaps_of
+from clusterproof.checker.k8s.drill.report.service_map import service_map
+from clusterproof.checker.k8s.drill.simulate.parallel import Runner
 from clusterproof.checker.render.maps.dot import map_graph
 from clusterproof.checker.reports.terminal.progress import ProgressLine
+from clusterproof.checker.request.command_lines import command_of
+from clusterproof.checker.request.errors import UsageError
+from clusterproof.checker.request.request import DrillChoice, Request
 from clusterproof.checker.search.processes.tasks import cores
 
 ONLY_FOR_STATES = ("fault", "property", "timing", "start", "bound")

@@ -21,12 +21,12 @@ from typing import Any
 from urllib.parse import parse_qsl, urlsplit
 
 from clusterproof.checker import work_clock
+from clusterproof.checker.answering.reexecution import Consent
 from clusterproof.checker.cli.clusters.instants import run_of_trace, step_number, trace_at
 from clusterproof.checker.cli.local_server import HOST, LocalHandler, LocalServer, Refused, port_of
-from clusterproof.checker.inputs.targets.errors import UsageError
-from clusterproof.checker.inputs.targets.request import is_number
 from clusterproof.checker.render.escape import printable
-from clusterproof.checker.running.reexecution import Consent
+from clusterproof.checker.request.errors import UsageError
+from clusterproof.checker.request.request import is_number
 from clusterproof.models.kubernetes.api.rest.errors import (
     StatusError,
     bad_request,

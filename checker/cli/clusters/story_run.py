@@ -10,7 +10,7 @@ from typing import Any
 import attrs
 
 from clusterproof.checker import work_clock
-from clusterproof.checker.inputs.targets.errors import UsageError
+from clusterproof.checker.request.errors import UsageError
 from clusterproof.checker.results.trace import Change
 from clusterproof.checker.search.replay.differences import Differences
 from clusterproof.checker.search.simulator import LimitError, Simulator

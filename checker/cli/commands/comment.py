@@ -5,10 +5,10 @@ from __future__ import annotations
 import argparse
 from pathlib import Path
 
-from clusterproof.checker.inputs.targets.errors import UsageError
 from clusterproof.checker.reports.diagnostics.merged_news import has_news, merged_summary
 from clusterproof.checker.reports.diagnostics.news import News, NewsItem, no_answer, read_news
 from clusterproof.checker.reports.files.destinations import write_to_standard_output
+from clusterproof.checker.request.errors import UsageError
 
 HAS_NEWS = 1
 

@@ -12,36 +12,33 @@ from typing import TYPE_CHECKING
 
 import attrs
 
+from clusterproof.checker.answering.resolving import expanded
 from clusterproof.checker.cli.drain_option import drain_report, refuse_conflicts, save_dump
 from clusterproof.checker.cli.explain_option import explain_codes
 from clusterproof.checker.cli.from_option import planned_comparison
 from clusterproof.checker.cli.input_options import input_fields
 from clusterproof.checker.cli.ray_option import machines_at, ray_address_of
 from clusterproof.checker.cli.shared_options import cores_of
-from clusterproof.checker.drill.change.environments import ReviewPlan
-from clusterproof.checker.drill.change.judging import since_baseline, with_weaknesses
-from clusterproof.checker.drill.change.report import baseline_summary, review_report
-from clusterproof.checker.drill.planning import drilled_names, planned_drill
-from clusterproof.checker.drill.reference.entries import is_code
-from clusterproof.checker.drill.report.coverage import gaps_of
-from clusterproof.checker.drill.report.drain_data import drain_json
-from clusterproof.checker.drill.report.drain_remarks import node_remarks
-from clusterproof.checker.drill.report.drain_text import drain_text
-from clusterproof.checker.drill.report.json_report import json_report
-from clusterproof.checker.drill.report.notes import note_answer
-from clusterproof.checker.drill.report.overview import summary_of
-from clusterproof.checker.drill.report.screen import Screen, explained_workloads, full_text
-from clusterproof.checker.drill.report.service_map import service_map
-from clusterproof.checker.drill.result import DrillResult
-from clusterproof.checker.drill.run import DrillPlan
-from clusterproof.checker.drill.simulate.parallel import Runner
-from clusterproof.checker.drill.traces import refuse_large, write_traces
-from clusterproof.checker.drill.written_fixes import deliver_fixes, refuse_to_lose_fixes
-from clusterproof.checker.inputs.targets.errors import UsageError
-from clusterproof.checker.inputs.targets.omissions import unit_rows
-from clusterproof.checker.inputs.targets.request import ALL_EVENTS, DrillChoice, Request, is_number, parse_settings
-from clusterproof.checker.inputs.targets.resolving import expanded
 from clusterproof.checker.interrupts import deferred_interrupts
+from clusterproof.checker.k8s.drill.change.environments import ReviewPlan
+from clusterproof.checker.k8s.drill.change.judging import since_baseline, with_weaknesses
+from clusterproof.checker.k8s.drill.change.report import baseline_summary, review_report
+from clusterproof.checker.k8s.drill.planning import drilled_names, planned_drill
+from clusterproof.checker.k8s.drill.reference.entries import is_code
+from clusterproof.checker.k8s.drill.report.coverage import gaps_of
+from clusterproof.checker.k8s.drill.report.drain_data import drain_json
+from clusterproof.checker.k8s.drill.report.drain_remarks import node_remarks
+from clusterproof.checker.k8s.drill.report.drain_text import drain_text
+from clusterproof.checker.k8s.drill.report.json_report import json_report
+from clusterproof.checker.k8s.drill.report.notes import note_answer
+from clusterproof.checker.k8s.drill.report.overview import summary_of
+from clusterproof.checker.k8s.drill.report.screen import Screen, explained_workloads, full_text
+from clusterproof.checker.k8s.drill.report.service_map import service_map
+from clusterproof.checker.k8s.drill.result import DrillResult
+from clusterproof.checker.k8s.drill.run import DrillPlan
+from clusterproof.checker.k8s.drill.simulate.parallel import Runner
+from clusterproof.checker.k8s.drill.traces import refuse_large, write_traces
+from clusterproof.checker.k8s.drill.written_fixes import deliver_fixes, refuse_to_lose_fixes
 from clusterproof.checker.render.escape import printable
 from clusterproof.checker.render.maps.mermaid import map_markdown
 from clusterproof.checker.reports.conclusion.baseline import Baseline, read_baseline
@@ -52,6 +49,9 @@ from clusterproof.checker.reports.terminal.layout import Terminal
 from clusterproof.checker.reports.terminal.output import NOT_WRITTEN, is_written
 from clusterproof.checker.reports.terminal.progress import ProgressLine
 from clusterproof.checker.reports.terminal.workflow_log import is_github
+from clusterproof.checker.request.errors import UsageError
+from clusterproof.checker.request.omissions import unit_rows
+from clusterproof.checker.request.request import ALL_EVENTS, DrillChoice, Request, is_number, parse_settings
 
 if TYPE_CHECKING:
     from clusterproof.checker.render.html.document import Document
@@ -192,7 +192,7 @@ def _report(
 
 
 def _document(result: DrillResult) -> Document:
-    from clusterproof.checker.drill.report.html_report import drill_document  # only --html needs it
+    from clusterproof.checker.k8s.drill.report.html_report import drill_document  # only --html needs it
 
     return drill_document(result)
 

@@ -10,12 +10,12 @@ import sys
 from attrs import field
 
 from clusterproof.checker import work_clock
+from clusterproof.checker.answering.resolving import resolve
 from clusterproof.checker.cli.arguments import request_of
-from clusterproof.checker.inputs.targets.resolving import resolve
-from clusterproof.checker.inputs.targets.subject import Preparation
 from clusterproof.checker.render.escape import printable
 from clusterproof.checker.reports.conclusion.unread import warn_of_unread
 from clusterproof.checker.reports.terminal.layout import Terminal
+from clusterproof.checker.request.subject import Preparation
 from clusterproof.checker.search.shared.memo import Memo
 from clusterproof.data_classes import define
 from clusterproof.runtime.compiled import Compiled

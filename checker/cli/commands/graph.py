@@ -12,10 +12,9 @@ import graphviz  # type: ignore[import-untyped]
 
 from clusterproof.checker.answering.checking import check_subject
 from clusterproof.checker.answering.preparing import prepare_subject
+from clusterproof.checker.answering.reexecution import Consent, execute_again
+from clusterproof.checker.answering.resolving import expanded, resolve
 from clusterproof.checker.cli.arguments import request_of
-from clusterproof.checker.inputs.targets.errors import UsageError, one_line
-from clusterproof.checker.inputs.targets.resolving import expanded, resolve
-from clusterproof.checker.inputs.targets.subject import Preparation
 from clusterproof.checker.render.escape import printable
 from clusterproof.checker.render.itf import read_trace
 from clusterproof.checker.render.phrases import WITNESS_KINDS, claim_of, title
@@ -23,10 +22,11 @@ from clusterproof.checker.render.picture import Pictures, write_graph, write_pic
 from clusterproof.checker.render.state_graph import state_graph_dot
 from clusterproof.checker.reports.conclusion.unread import warn_of_unread
 from clusterproof.checker.reports.terminal.progress import ProgressLine
+from clusterproof.checker.request.errors import UsageError, one_line
+from clusterproof.checker.request.subject import Preparation
 from clusterproof.checker.results.trace import Trace
 from clusterproof.checker.results.verdict import Verdict
 from clusterproof.checker.running.one_check import OneCheck
-from clusterproof.checker.running.reexecution import Consent, execute_again
 from clusterproof.checker.search.replay.neighbourhood import state_graph
 from clusterproof.checker.search.replay.replay import MAX_RUNS, ReplayError
 from clusterproof.checker.search.replay.whole_run import counterexample_of

@@ -5,9 +5,9 @@ from __future__ import annotations
 import argparse
 import sys
 
-from clusterproof.checker.inputs.clusters.settings import SETTINGS, Setting
-from clusterproof.checker.inputs.targets import builtins
+from clusterproof.checker.k8s.cluster.scope.settings import SETTINGS, Setting
 from clusterproof.checker.reports.terminal.layout import Terminal
+from clusterproof.checker.request import builtins
 from clusterproof.models.kubernetes.check_scope import DEFAULT_FAULTS, FAULTS, HEALS
 from clusterproof.models.kubernetes.components.user_commands import USER_COMMANDS
 from clusterproof.properties.catalogue import CATALOGUE, OPT_IN

@@ -4,12 +4,12 @@ from __future__ import annotations
 
 import argparse
 
+from clusterproof.checker.answering.resolving import expanded
 from clusterproof.checker.cli.input_options import input_fields
-from clusterproof.checker.drill.planning import drilled_inputs
-from clusterproof.checker.inputs.clusters.facts.dependencies.proposal import proposal
-from clusterproof.checker.inputs.targets.request import Request
-from clusterproof.checker.inputs.targets.resolving import expanded
+from clusterproof.checker.k8s.cluster.facts.dependencies.proposal import proposal
+from clusterproof.checker.k8s.drill.planning import drilled_inputs
 from clusterproof.checker.render.escape import printable
+from clusterproof.checker.request.request import Request
 
 
 def run(options: argparse.Namespace) -> int:

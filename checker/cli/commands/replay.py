@@ -10,15 +10,15 @@ import argparse
 import sys
 from pathlib import Path
 
-from clusterproof.checker.inputs.targets.command_lines import file_command
-from clusterproof.checker.inputs.targets.errors import UsageError
+from clusterproof.checker.answering.reexecution import Consent, Reexecuted, execute_again, request_of
 from clusterproof.checker.render.escape import printable
 from clusterproof.checker.render.itf import read_trace
 from clusterproof.checker.render.phrases import RUN_KIND
 from clusterproof.checker.render.text import trace_text
 from clusterproof.checker.reports.terminal.layout import Terminal
+from clusterproof.checker.request.command_lines import file_command
+from clusterproof.checker.request.errors import UsageError
 from clusterproof.checker.results.trace import DRILL, ERROR_KIND
-from clusterproof.checker.running.reexecution import Consent, Reexecuted, execute_again, request_of
 from clusterproof.checker.search.replay.pinned import remaining_flaw
 from clusterproof.checker.search.shared.answers import Counterexample
 from clusterproof.runtime.compiled import Compiled
@@ -34,7 +34,7 @@ def run(options: argparse.Namespace) -> int:
     if DRILL in recorded.run:
         if options.confirm:
             raise UsageError(_ONLY_OPERATORS)
-        from clusterproof.checker.overlaps.replaying import played_again
+        from clusterproof.checker.k8s.overlaps.replaying import played_again
 
         trace, _ = played_again(recorded, request_of(recorded, path, Consent.of(options)))
         sys.stdout.write(trace_text(trace, command, terminal.width))

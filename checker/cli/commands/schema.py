@@ -5,8 +5,8 @@ from __future__ import annotations
 import argparse
 import json
 
-from clusterproof.checker.drill.names import drill_names
-from clusterproof.checker.inputs.targets.check_file_keys import check_file_schema
+from clusterproof.checker.answering.drill_names import drill_names
+from clusterproof.checker.k8s.reading.check_file_keys import check_file_schema
 
 
 def run(_options: argparse.Namespace) -> int:

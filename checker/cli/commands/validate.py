@@ -10,12 +10,8 @@ import sys
 from collections.abc import Iterator, Sequence
 from pathlib import Path
 
+from clusterproof.checker.answering.resolving import resolve
 from clusterproof.checker.atomic_files import write_atomically
-from clusterproof.checker.inputs.targets.errors import UsageError
-from clusterproof.checker.inputs.targets.python_targets import load_object
-from clusterproof.checker.inputs.targets.request import Request, parse_bounds, parse_settings
-from clusterproof.checker.inputs.targets.resolving import resolve
-from clusterproof.checker.inputs.targets.subject import Subject
 from clusterproof.checker.logs.reading import Parse, name_of, records_of
 from clusterproof.checker.logs.report import Row, rows_of, to_json
 from clusterproof.checker.logs.search import Limits
@@ -24,6 +20,10 @@ from clusterproof.checker.render.escape import printable
 from clusterproof.checker.reports.files.explained_prefix import write_explained_prefix
 from clusterproof.checker.reports.terminal.layout import Terminal
 from clusterproof.checker.reports.terminal.output import NOT_WRITTEN, not_written
+from clusterproof.checker.request.errors import UsageError
+from clusterproof.checker.request.python_targets import load_object
+from clusterproof.checker.request.request import Request, parse_bounds, parse_settings
+from clusterproof.checker.request.subject import Subject
 
 COLUMN = 14
 _COLOURED_AS = {"EXPLAINED": "PROVED", "UNEXPLAINED": "REFUTED"}

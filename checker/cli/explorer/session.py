@@ -11,14 +11,14 @@ from attrs import evolve, field
 
 from clusterproof.checker.cli.explorer.property_status import PropertyStatus, StatusMonitor
 from clusterproof.checker.cli.explorer.visits import Choices, Visit, Visits, path_of
-from clusterproof.checker.inputs.targets.command_lines import file_command
-from clusterproof.checker.inputs.targets.shared_traces import as_file, trace_with_request
-from clusterproof.checker.inputs.targets.subject import Subject
 from clusterproof.checker.render.escape import file_stem, numbered
 from clusterproof.checker.render.html.page import picture_json, story_frames
 from clusterproof.checker.render.itf import write_trace
 from clusterproof.checker.render.layouts import trace_layout
 from clusterproof.checker.reports.files.trace_story import is_cluster
+from clusterproof.checker.request.command_lines import file_command
+from clusterproof.checker.request.shared_traces import as_file, trace_with_request
+from clusterproof.checker.request.subject import Subject
 from clusterproof.checker.search.replay.building import build_run, build_trace, shown_steps, trace_step
 from clusterproof.checker.search.shared.monitor import NO_DEADLOCK
 from clusterproof.data_classes import define

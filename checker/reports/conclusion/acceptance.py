@@ -14,12 +14,12 @@ from typing import Any
 
 from attrs import evolve
 
-from clusterproof.checker.inputs.targets.errors import Place, UsageError, unknown
-from clusterproof.checker.inputs.targets.object_names import objects_called
-from clusterproof.checker.inputs.targets.request import Request
-from clusterproof.checker.inputs.targets.startup import duration_seconds
 from clusterproof.checker.render.short_names import Verbatim
 from clusterproof.checker.reports.conclusion.answers import Answer, name_of
+from clusterproof.checker.request.errors import Place, UsageError, unknown
+from clusterproof.checker.request.object_names import objects_called
+from clusterproof.checker.request.request import Request
+from clusterproof.checker.request.startup import duration_seconds
 from clusterproof.checker.results.codes import ACCEPTABLE, CODES
 from clusterproof.data_classes import frozen
 from clusterproof.wording import series

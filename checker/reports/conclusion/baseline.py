@@ -11,11 +11,11 @@ from typing import TYPE_CHECKING
 
 from attrs import Factory, evolve
 
-from clusterproof.checker.inputs.targets.errors import UsageError
 from clusterproof.checker.render.itf_reading import Reader, TraceFileError, read_unicode
 from clusterproof.checker.reports.conclusion.answers import Answer, AnswerKey, alerts, all_findings, findings
 from clusterproof.checker.reports.conclusion.pairing import paired
 from clusterproof.checker.reports.diagnostics.comment import Item, Summary, item_of
+from clusterproof.checker.request.errors import UsageError
 from clusterproof.checker.results.cell import CellKey
 from clusterproof.checker.results.mistake import SOUGHT_CODES, Consequence, MistakeKey
 from clusterproof.checker.results.verdict import Verdict
@@ -23,7 +23,7 @@ from clusterproof.data_classes import frozen
 from clusterproof.wording import counted
 
 if TYPE_CHECKING:
-    from clusterproof.checker.inputs.repository.deployed import Deployed
+    from clusterproof.checker.repository.deployed import Deployed
 
 EarlierFindings = Mapping[AnswerKey, Answer]
 """The findings of an earlier run, by their keys."""
@@ -53,7 +53,7 @@ class Baseline:
         """The baseline with today's names for the objects whose guessed namespace was another one in release 0.6."""
         if not folders:
             return self
-        from clusterproof.checker.inputs.repository.deployed import renamed_since_0_6  # loads the model
+        from clusterproof.checker.repository.deployed import renamed_since_0_6  # loads the model
 
         names = renamed_since_0_6(folders)
 

@@ -8,7 +8,6 @@ from functools import cached_property
 
 from attrs import evolve
 
-from clusterproof.checker.inputs.targets.subject import Subject
 from clusterproof.checker.reports.conclusion.acceptance import Accepted, DrillNames, accepted_by, with_accepted
 from clusterproof.checker.reports.conclusion.answers import Answer
 from clusterproof.checker.reports.conclusion.baseline import (
@@ -25,6 +24,7 @@ from clusterproof.checker.reports.conclusion.mistakes import JudgedMistake, judg
 from clusterproof.checker.reports.conclusion.reason import Reason
 from clusterproof.checker.reports.conclusion.verdict_answers import objects_of
 from clusterproof.checker.reports.diagnostics.comment import Summary
+from clusterproof.checker.request.subject import Subject
 from clusterproof.checker.results.cell import CellKey
 from clusterproof.checker.results.mistake import Consequence, MistakeKey
 from clusterproof.checker.results.result import CheckResult, PropertyResult

@@ -7,9 +7,9 @@ from typing import Any
 
 import attrs
 
-from clusterproof.checker.inputs.clusters.edits import edits_json
 from clusterproof.checker.reports.diagnostics.change_diffs import objects_and_secrets
 from clusterproof.checker.reports.diagnostics.findings import findings
+from clusterproof.checker.repository.fixes.edits import edits_json
 from clusterproof.checker.results.result import CheckResult, PropertyKey, PropertyResult
 from clusterproof.checker.results.trace import Trace
 from clusterproof.checker.results.trial import Effect, Trial

@@ -5,10 +5,10 @@ from __future__ import annotations
 from collections.abc import Collection, Iterable
 from typing import TYPE_CHECKING, Literal
 
-from clusterproof.checker.inputs.targets.omissions import sentence
 from clusterproof.checker.reports.conclusion.answers import Answer, State
 from clusterproof.checker.reports.conclusion.reason import Reason
 from clusterproof.checker.reports.repository import in_repository
+from clusterproof.checker.request.omissions import sentence
 from clusterproof.data_classes import frozen
 
 if TYPE_CHECKING:

@@ -5,11 +5,11 @@ from __future__ import annotations
 from collections import Counter
 from collections.abc import Iterator, Sequence
 
-from clusterproof.checker.inputs.targets.omissions import unread_count
 from clusterproof.checker.reports.conclusion.answers import is_expected
 from clusterproof.checker.reports.conclusion.reason import OF_STRICT, Reason
 from clusterproof.checker.reports.conclusion.report_data import ReportData
 from clusterproof.checker.reports.diagnostics.diagnostic import Diagnostic, Level
+from clusterproof.checker.request.omissions import unread_count
 from clusterproof.checker.results.cell import COMBINED, LIMITED, NONE_FOUND, NOT_ASKED, SIMULATED, UNCHANGED, EventCell
 from clusterproof.wording import counted, paragraph, series
 

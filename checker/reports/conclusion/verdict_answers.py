@@ -8,12 +8,12 @@ from typing import Any
 
 from attrs import evolve
 
-from clusterproof.checker.inputs.targets.subject import Subject
 from clusterproof.checker.render.fixes import fix_paragraph
 from clusterproof.checker.render.phrases import claim_of, ending, step_text, what_happened
 from clusterproof.checker.reports.conclusion.answers import Answer, State, name_of
 from clusterproof.checker.reports.conclusion.reason import Reason
 from clusterproof.checker.reports.repository import in_repository
+from clusterproof.checker.request.subject import Subject
 from clusterproof.checker.results.result import CheckResult, PropertyResult
 from clusterproof.checker.results.trace import Trace
 from clusterproof.checker.results.verdict import FailOn, Verdict

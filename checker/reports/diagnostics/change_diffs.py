@@ -19,7 +19,7 @@ def with_diffs(line: str, applied: Sequence[Manifests]) -> tuple[str, list[Diff]
     change = SuggestedChange.of(line)
     if not change.fixes or not applied:
         return line, []
-    from clusterproof.checker.inputs.clusters.diffs import diffs_of
+    from clusterproof.checker.repository.fixes.diffs import diffs_of
 
     written, secret_values = objects_and_secrets(applied)
     diffs = [diff for fix in change.fixes for diff in diffs_of(fix, written, secret_values)]

@@ -6,11 +6,11 @@ from collections.abc import Iterator, Sequence
 
 from attrs import evolve
 
-from clusterproof.checker.inputs.targets.omissions import needed_values
 from clusterproof.checker.reports.conclusion.report_data import ReportData
 from clusterproof.checker.reports.diagnostics.diagnostic import Diagnostic, Level
 from clusterproof.checker.reports.diagnostics.news import NO_ANSWER, News, NewsItem
 from clusterproof.checker.reports.words import ADD_RECOVERY
+from clusterproof.checker.request.omissions import needed_values
 from clusterproof.groups import grouped
 from clusterproof.wording import some_of
 

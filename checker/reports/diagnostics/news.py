@@ -8,9 +8,9 @@ from pathlib import Path
 
 import attrs
 
-from clusterproof.checker.inputs.targets.errors import UsageError
 from clusterproof.checker.render.itf_reading import Reader, TraceFileError, read_unicode
 from clusterproof.checker.reports.diagnostics.diagnostic import Diagnostic, FlawKey, Impact, Level, OtherSubject
+from clusterproof.checker.request.errors import UsageError
 from clusterproof.checker.results.diff import Diff, DiffLine, Mark
 from clusterproof.data_classes import frozen
 

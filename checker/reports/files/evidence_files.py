@@ -9,10 +9,10 @@ from pathlib import Path
 from attrs import Factory, evolve
 
 from clusterproof.checker.atomic_files import write_atomically
-from clusterproof.checker.inputs.targets.shared_traces import as_file, embedding_warning
 from clusterproof.checker.render.escape import file_stem, numbered
 from clusterproof.checker.reports.diagnostics.findings import repeated_traces
 from clusterproof.checker.reports.terminal.output import not_written
+from clusterproof.checker.request.shared_traces import as_file, embedding_warning
 from clusterproof.checker.results.result import CheckResult
 from clusterproof.checker.results.trace import Trace
 from clusterproof.data_classes import frozen

@@ -8,9 +8,6 @@ from pathlib import Path
 import attrs
 
 from clusterproof.checker.atomic_files import write_atomically
-from clusterproof.checker.inputs.targets.command_lines import file_command
-from clusterproof.checker.inputs.targets.shared_traces import as_file, trace_with_request
-from clusterproof.checker.inputs.targets.subject import Subject
 from clusterproof.checker.logs.prefix_trace import trace_of
 from clusterproof.checker.logs.report import Row, rows_of
 from clusterproof.checker.logs.whole_log import LogResult
@@ -18,6 +15,9 @@ from clusterproof.checker.render.html.document import Card, Cell, Document, Grad
 from clusterproof.checker.render.html.page import page
 from clusterproof.checker.render.itf import write_trace
 from clusterproof.checker.reports.files.trace_story import trace_story
+from clusterproof.checker.request.command_lines import file_command
+from clusterproof.checker.request.shared_traces import as_file, trace_with_request
+from clusterproof.checker.request.subject import Subject
 from clusterproof.wording import counted
 
 STEM = "explained-beginning"

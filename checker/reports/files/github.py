@@ -9,13 +9,13 @@ from collections.abc import Iterator, Sequence
 from pathlib import Path
 
 from clusterproof.checker.atomic_files import encoded
-from clusterproof.checker.inputs.targets.errors import Place
 from clusterproof.checker.render.escape import markdown, printable
 from clusterproof.checker.reports.conclusion.answers import Alert, Answer, alerts
 from clusterproof.checker.reports.conclusion.gaps import Gap
 from clusterproof.checker.reports.report_files import Report
 from clusterproof.checker.reports.repository import as_uri, in_repository
 from clusterproof.checker.reports.terminal.workflow_log import is_github, send_command
+from clusterproof.checker.request.errors import Place
 
 MAX_ANNOTATIONS = 10
 """GitHub shows this many errors for a step, and as many warnings."""

@@ -4,9 +4,9 @@ from __future__ import annotations
 
 import attrs
 
-from clusterproof.checker.inputs.targets.builtins import DEFAULT
-from clusterproof.checker.inputs.targets.request import Request
 from clusterproof.checker.reports.report_files import Report
+from clusterproof.checker.request.builtins import DEFAULT
+from clusterproof.checker.request.request import Request
 
 
 def with_example_named(report: Report, request: Request) -> Report:

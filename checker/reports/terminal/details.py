@@ -6,7 +6,6 @@ from collections.abc import Iterable, Iterator, Sequence
 
 from attrs import evolve
 
-from clusterproof.checker.inputs.targets.omissions import needed_values, sentence
 from clusterproof.checker.render.escape import printable
 from clusterproof.checker.render.phrases import claim_of
 from clusterproof.checker.render.text import repetition_text, trace_text
@@ -31,6 +30,7 @@ from clusterproof.checker.reports.terminal.proof_basis import (
 )
 from clusterproof.checker.reports.terminal.scenario_lines import scenario_lines
 from clusterproof.checker.reports.words import in_files
+from clusterproof.checker.request.omissions import needed_values, sentence
 from clusterproof.checker.results.reasons import NEVER_GIVEN, NO_CLAIM, joined_reasons, parts_of
 from clusterproof.checker.results.result import CheckResult, PropertyResult
 from clusterproof.checker.results.statistics import statistics_rows

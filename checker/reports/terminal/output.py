@@ -10,8 +10,8 @@ from typing import Any, TextIO, cast
 
 from attrs import field
 
-from clusterproof.checker.inputs.targets.errors import shown
 from clusterproof.checker.reports.conclusion.reason import Reason
+from clusterproof.checker.request.errors import shown
 from clusterproof.data_classes import define
 
 NOT_WRITTEN = Reason.NOT_WRITTEN.exit_code

@@ -9,7 +9,6 @@ from attrs import evolve
 
 from clusterproof.assumption_kinds import DetailLine, ShortForm, SourceAssumption, SpecificAssumption
 from clusterproof.checker.check.obligations import skipped_without_warning
-from clusterproof.checker.inputs.targets.omissions import needed_values, sentence, summary
 from clusterproof.checker.render.short_names import Verbatim
 from clusterproof.checker.reports.conclusion.acceptance import accepted_lines
 from clusterproof.checker.reports.conclusion.report_data import ReportData
@@ -20,6 +19,7 @@ from clusterproof.checker.reports.terminal.capacity import capacity_sentence
 from clusterproof.checker.reports.terminal.first_screen import extent
 from clusterproof.checker.reports.terminal.proof_basis import audit_lines, merged_limits, notes_on_names
 from clusterproof.checker.reports.terminal.scenario_lines import skipped_scenarios
+from clusterproof.checker.request.omissions import needed_values, sentence, summary
 from clusterproof.checker.results.account import Exemption
 from clusterproof.checker.results.capacity import Fit
 from clusterproof.checker.results.cell import NOT_ASKED, ZONE_LOST

@@ -13,8 +13,8 @@ from attrs import field
 
 from clusterproof.checker import work_clock
 from clusterproof.checker.check.selection import OnRefuted
-from clusterproof.checker.inputs.targets.errors import shown
 from clusterproof.checker.reports.terminal.layout import Terminal
+from clusterproof.checker.request.errors import shown
 from clusterproof.checker.results.capacity import Capacity
 from clusterproof.checker.results.result import PropertyResult
 from clusterproof.checker.search.shared.search_options import Progress

@@ -5,9 +5,9 @@ from __future__ import annotations
 import re
 from collections.abc import Iterable, Iterator
 
-from clusterproof.checker.inputs.targets.subject import Subject
 from clusterproof.checker.render.phrases import is_api_object
 from clusterproof.checker.render.short_names import FULL_NAMES, ShortNames
+from clusterproof.checker.request.subject import Subject
 from clusterproof.checker.results.trace import Trace
 
 _POD_SLOT = re.compile(r"pods\[([^\]]+)\]")

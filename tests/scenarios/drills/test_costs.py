@@ -8,10 +8,10 @@ from support.kubernetes.clusters import manifests, stateful_set, topology
 from support.kubernetes.drills import drill_cells
 
 from clusterproof.checker.cli import main
-from clusterproof.checker.drill import run
-from clusterproof.checker.drill.fixes import trials
-from clusterproof.checker.drill.simulate.loops import Loop
-from clusterproof.checker.search.cluster_simulator.simulated_cluster import SimulatedCluster
+from clusterproof.checker.k8s.drill import run
+from clusterproof.checker.k8s.drill.fixes import trials
+from clusterproof.checker.k8s.drill.simulate.loops import Loop
+from clusterproof.checker.k8s.simulator.simulated_cluster import SimulatedCluster
 from clusterproof.models.kubernetes.check_scope import Scope
 from clusterproof.models.kubernetes.components import statefulset_controller
 

@@ -18,7 +18,7 @@ from support.kubernetes.builder import (
 )
 from support.kubernetes.drills import drill, drill_cells, workers
 
-from clusterproof.checker.drill.outcomes import replays
+from clusterproof.checker.k8s.drill.outcomes import replays
 
 pytestmark = pytest.mark.slow
 

@@ -13,7 +13,7 @@ from support.kubernetes import builder
 from support.kubernetes.builder import as_yaml, block, flow, with_metadata
 
 from clusterproof import Action, Map, Property, System, Table, evolve
-from clusterproof.checker.inputs.clusters.facts.targets import CheckedTargets
+from clusterproof.checker.k8s.cluster.facts.targets import CheckedTargets
 from clusterproof.checker.search.shared.memo import remember
 from clusterproof.models.kubernetes import api
 from clusterproof.models.kubernetes.api.pods import REPLACED_ONCE

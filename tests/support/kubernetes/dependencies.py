@@ -7,9 +7,9 @@ from typing import Any
 from support.kubernetes.clusters import manifests, topology
 
 from clusterproof import System
-from clusterproof.checker.inputs.clusters.facts.dependencies.checks import with_dependencies
-from clusterproof.checker.inputs.clusters.inputs import Inputs
-from clusterproof.checker.inputs.targets.request import Request
+from clusterproof.checker.k8s.cluster.facts.dependencies.checks import with_dependencies
+from clusterproof.checker.k8s.cluster.inputs import Inputs
+from clusterproof.checker.request.request import Request
 from clusterproof.checker.search.shared.memo import remember
 from clusterproof.models.kubernetes.cluster import Scope, cluster_system
 from clusterproof.models.kubernetes.state import Cluster

@@ -16,7 +16,7 @@ from attrs import field, frozen
 from support.harness.commands import Ran, run_command
 from support.kubernetes.builder import Object, as_text
 
-from clusterproof.checker.drill.run import DrillPlan
+from clusterproof.checker.k8s.drill.run import DrillPlan
 
 
 @frozen

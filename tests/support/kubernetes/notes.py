@@ -4,10 +4,10 @@ from __future__ import annotations
 
 from support.kubernetes.builder import Object, as_text
 
-from clusterproof.checker.drill.planning import planned_drill
-from clusterproof.checker.drill.report.notes import joined, sentences
-from clusterproof.checker.drill.rules.table import RULES
-from clusterproof.checker.inputs.targets.request import Request
+from clusterproof.checker.k8s.drill.planning import planned_drill
+from clusterproof.checker.k8s.drill.report.notes import joined, sentences
+from clusterproof.checker.k8s.drill.rules.table import RULES
+from clusterproof.checker.request.request import Request
 
 
 def noted(rule: str, *objects: Object | str, nodes: str = "") -> str:

@@ -5,7 +5,7 @@ from typing import Any
 import yaml
 from support.kubernetes.builder import Object, as_text
 
-from clusterproof.checker.inputs.targets.subject import Subject
+from clusterproof.checker.request.subject import Subject
 from clusterproof.checker.testing.building import source_of
 from clusterproof.testing import system_from
 

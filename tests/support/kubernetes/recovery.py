@@ -13,9 +13,9 @@ from support.kubernetes.small_clusters import SmallCluster
 
 from clusterproof import Bounds, System
 from clusterproof.checker.check.obligations import Obligations
-from clusterproof.checker.inputs.clusters.events.catalogue import EVENTS_OF_ALL
-from clusterproof.checker.inputs.targets.subject import Preparation
-from clusterproof.checker.recovery.plan import EventPlan
+from clusterproof.checker.k8s.events.catalogue import EVENTS_OF_ALL
+from clusterproof.checker.k8s.recovery.plan import EventPlan
+from clusterproof.checker.request.subject import Preparation
 from clusterproof.checker.search.engines.termination.depth_first import DepthFirst
 from clusterproof.checker.search.engines.termination.engine import declarations
 from clusterproof.checker.search.engines.termination.random_runs import MissedStartError, RandomRuns

@@ -2,8 +2,8 @@
 
 import pytest
 
-from clusterproof.checker.drill.outcomes import cluster_drill
-from clusterproof.checker.drill.simulate import strikes
+from clusterproof.checker.k8s.drill.outcomes import cluster_drill
+from clusterproof.checker.k8s.drill.simulate import strikes
 from clusterproof.models.kubernetes.components.faults import APPLICATION, SIDECARS
 
 
@@ -11,7 +11,7 @@ def strike_everything(monkeypatch: pytest.MonkeyPatch) -> None:
     """Let the next drills play every event in every placement, skip no worker or zone, and crash each pod alone."""
     monkeypatch.setattr(cluster_drill, "_PLACEMENT_INDEPENDENT", frozenset())
     monkeypatch.setattr(
-        "clusterproof.checker.drill.outcomes.player._AssignmentRun._is_worth_playing",
+        "clusterproof.checker.k8s.drill.outcomes.player._AssignmentRun._is_worth_playing",
         lambda run, event, strike, **_: not strike.is_part or event.name in run.assignment.wanted,
     )
     monkeypatch.setattr(

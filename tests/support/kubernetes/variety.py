@@ -40,8 +40,8 @@ from support.kubernetes.clusters import (
 from support.kubernetes.dependencies import system_with_needs
 
 from clusterproof import System
-from clusterproof.checker.inputs.clusters.parameters import with_parameters
-from clusterproof.checker.inputs.targets.request import Request
+from clusterproof.checker.k8s.cluster.scope.parameters import with_parameters
+from clusterproof.checker.request.request import Request
 from clusterproof.models.kubernetes.api.topology import ZONE
 from clusterproof.models.kubernetes.check_scope import FaultBudget, Scope
 from clusterproof.models.kubernetes.cluster import cluster_system

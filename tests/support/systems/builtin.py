@@ -9,7 +9,7 @@ import attrs
 
 from clusterproof import Bounds, Property, System
 from clusterproof.checker.check import check_system
-from clusterproof.checker.inputs.clusters.facts.targets import CheckedTargets
+from clusterproof.checker.k8s.cluster.facts.targets import CheckedTargets
 from clusterproof.checker.results.result import CheckResult
 from clusterproof.checker.results.verdict import Verdict
 from clusterproof.checker.search.shared.memo import remember

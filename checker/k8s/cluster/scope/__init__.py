@@ -1,0 +1,1 @@
+"""What may happen to a cluster: its settings, faults and user actions."""

@@ -1,0 +1,187 @@
+"""Compares each environment that a change touches.
+
+Both versions of every environment are read, which is cheap where their inputs are equal. An environment is touched if
+it reads a changed file, or if its objects differ. So none is missed if a source reads more than is known.
+"""
+
+from collections.abc import Collection, Iterator, Mapping, Sequence
+from pathlib import Path
+
+from attrs import Factory, evolve
+
+from clusterproof.checker.k8s.drill.change.ledger import Claim, Entry, belongs, claims_of, ledger_of
+from clusterproof.checker.k8s.drill.change.reading import Side, Versions
+from clusterproof.checker.k8s.drill.change.run import ChangePlan, ChangeResult, planned_change
+from clusterproof.checker.k8s.drill.planning import nothing_to_drill
+from clusterproof.checker.k8s.drill.simulate.parallel import Runner
+from clusterproof.checker.k8s.mistakes.changes.comparison import Change
+from clusterproof.checker.reports.conclusion.deciding import Conclusion, Order, conclude
+from clusterproof.checker.reports.conclusion.gaps import Gap
+from clusterproof.checker.reports.conclusion.reason import Reason
+from clusterproof.checker.repository.environments import named
+from clusterproof.checker.request.errors import UsageError
+from clusterproof.checker.request.omissions import sentence
+from clusterproof.checker.request.request import Request
+from clusterproof.data_classes import define, frozen
+from clusterproof.models.kubernetes.api.omissions import Omission
+from clusterproof.models.kubernetes.manifests.errors import ManifestError
+
+
+@define
+class Scope:
+    """What became of the files and of the environments."""
+
+    is_strict: bool
+    ledger: Sequence[Entry] = ()
+    """Empty if a version is no folder or revision."""
+    touched: list[str] = Factory(list)
+    unaffected: list[str] = Factory(list)
+    left_out: list[str] = Factory(list)
+    """The environments that were not read, because of `limit`."""
+    limit: str = ""
+    """The option that is about a single environment."""
+    removed: list[str] = Factory(list)
+    unreadable: dict[str, str] = Factory(dict)
+    """The further environments of which neither version can be read, each with its error."""
+    broken: dict[str, str] = Factory(dict)
+    """Those of which only the new version cannot be read."""
+
+    def gaps(self) -> Iterator[Gap]:
+        """A gap for each environment that cannot be read."""
+        for name, why in {**self.unreadable, **self.broken}.items():
+            gap = Gap(kind="left out", text=f"{name}: {why}", about=name, fails=name in self.broken or self.is_strict)
+            yield evolve(gap, reason=Reason.NOT_READ) if name in self.broken else gap
+
+
+@frozen(kw_only=True)
+class Review:
+    """The answers for a change in all environments."""
+
+    results: Mapping[str, ChangeResult]
+    """The default environment, and then the further ones that are touched."""
+    scope: Scope
+
+    @property
+    def first(self) -> ChangeResult:
+        """The result of the default environment."""
+        return next(iter(self.results.values()))
+
+    @property
+    def has_choice(self) -> bool:
+        """Whether there are several environments."""
+        scope = self.scope
+        return len({*self.results, *scope.unaffected, *scope.left_out, *scope.unreadable, *scope.broken}) > 1
+
+    @property
+    def shown(self) -> dict[str, ChangeResult]:
+        """The environments that there is something to say about, the worst first; at least one."""
+        names = [name for name, each in self.results.items() if name in self.scope.touched or each.result.exit_code]
+        names.sort(key=lambda name: Order.DRILL.rank(self.results[name].result.conclusion.reason)[0])
+        return {name: self.results[name] for name in names or self.results}
+
+    @property
+    def conclusion(self) -> Conclusion:
+        """The worst of all environments."""
+        reasons = (each.result.conclusion.reason for each in self.results.values())
+        return conclude((), self.scope.gaps(), Order.DRILL, reasons)
+
+
+@frozen(kw_only=True)
+class ReviewPlan:
+    """The plans for the environments of `Review.results`."""
+
+    plans: Mapping[str, ChangePlan]
+    scope: Scope
+
+    @property
+    def first(self) -> ChangePlan:
+        """The plan of the default environment."""
+        return next(iter(self.plans.values()))
+
+    def run(self, runner: Runner, *, has_scenes: bool, needs_fixes: bool, is_whole: bool) -> Review:
+        """Drill one environment after the other. After Ctrl-C, the rest is named. is_whole: all of the first one."""
+        results: dict[str, ChangeResult] = {}
+        for name, plan in self.plans.items():
+            results[name] = plan.run(
+                runner, has_scenes=has_scenes, needs_fixes=needs_fixes, is_whole=is_whole and not results
+            )
+            if results[name].result.is_interrupted:
+                break
+        rest = [name for name in self.plans if name not in results]
+        scope = evolve(self.scope, left_out=rest, limit="the interruption") if rest else self.scope
+        return Review(results=results, scope=scope)
+
+
+def planned_review(versions: Versions, request: Request, *, limit: str, is_strict: bool) -> ReviewPlan:
+    """Read and plan. request: the new version of the default environment. Raises UsageError and ManifestError."""
+    planner = _Planner(versions, Scope(is_strict, limit=limit))
+    old, new, change = versions.compared(request)
+    planner.add(new.environment, old, new, change)
+    scope = planner.scope
+    has_typed_nodes = change.after.nodes and len(versions.new.manifests) > 1
+    if change.old.is_cluster or change.new.is_cluster or has_typed_nodes:
+        scope.limit = limit or "the dump"
+    others = [name for name in new.environments if name != new.environment]
+    if scope.limit:
+        scope.left_out = others
+    else:
+        added = [name for name in new.environments if name not in old.environments]
+        gone = [name for name in old.environments if name not in (*new.environments, old.environment)]
+        scope.removed = [name for name in gone if not named(name, added)]
+        for name in others:
+            is_known = name in old.environments or change.old.is_unreadable
+            planner.add_further(name, name if is_known else named(name, gone))
+    scope.ledger = ledger_of(versions.trees.changed if versions.trees else (), planner.claims)
+    found = ReviewPlan(plans=planner.plans, scope=scope)
+    if _is_empty(change) and len(found.plans) == 1 and not scope.broken:
+        raise nothing_to_drill(found.first.new.facts.coverage)
+    return found
+
+
+def _is_empty(change: Change) -> bool:
+    """Whether nothing could be read, and the change is not the reason."""
+    is_unread = not change.new.objects and bool(change.after.omitted or not change.old.objects)
+    return is_unread and not (change.errors.new or change.errors.downloads)
+
+
+@define
+class _Planner:
+    """Collects the environments."""
+
+    versions: Versions
+    scope: Scope
+    plans: dict[str, ChangePlan] = Factory(dict)
+    claims: dict[str, Mapping[Path, Claim]] = Factory(dict)
+
+    def add(self, name: str, old: Side, new: Side, change: Change) -> None:
+        """Account for the files in an environment, and plan its drill if it is the first, or is touched."""
+        trees = self.versions.trees
+        self.claims[name] = claims_of(trees, old.footprint, new.footprint) if trees else {}
+        is_first = not self.plans
+        if not is_first and _is_empty(change) and not change.has_differences and change.after.omitted:
+            self.scope.unreadable[name] = sentence(change.after.omitted[0])
+            return
+        is_touched = change.has_differences or any(map(belongs, self.claims[name].values()))
+        if is_first or is_touched:
+            excused = change.errors.known if is_first else change.after.omitted  # new errors fail by themselves
+            plan = planned_change(old, _without_blame(new, excused), change, self.versions.name)
+            needs_old = self.scope.is_strict or (is_first and plan.new.facts.choice.fail_on != "breakage")
+            self.plans[name] = evolve(plan, is_strict=self.scope.is_strict, needs_old_version=needs_old)
+        (self.scope.touched if is_touched else self.scope.unaffected).append(name)
+
+    def add_further(self, name: str, earlier: str) -> None:
+        """Add an environment that the user has not named. earlier: its name in the old version, if it had one."""
+        try:
+            self.add(name, *self.versions.compared_further(name, earlier))
+        except (UsageError, ManifestError) as error:
+            is_old_error = bool(earlier) and not self.versions.could_drill(earlier)
+            (self.scope.unreadable if is_old_error else self.scope.broken)[name] = str(error)
+
+
+def _without_blame(side: Side, excused: Collection[Omission]) -> Side:
+    """A version in which some omissions fail only `--strict`, even if they are declared sources."""
+    folders = (
+        evolve(folder, essential=[each for each in folder.essential if not {*each.omitted} <= {*excused}])
+        for folder in side.inputs.folders
+    )
+    return evolve(side, inputs=evolve(side.inputs, folders=tuple(folders)))

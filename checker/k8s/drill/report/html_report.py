@@ -1,0 +1,155 @@
+"""The result of a drill as a page: the map, the fixes, the table, and pictures of every outage."""
+
+from collections.abc import Mapping
+
+from clusterproof.checker.k8s.drill.model.outcome import Grade, ServiceResult
+from clusterproof.checker.k8s.drill.report.coverage import coverage_lines, coverage_notes, read_text
+from clusterproof.checker.k8s.drill.report.diagnostics import FURTHER_FIX, Describer
+from clusterproof.checker.k8s.drill.report.legend import harmless_events
+from clusterproof.checker.k8s.drill.report.needs import dependency_lines
+from clusterproof.checker.k8s.drill.report.note_diagnostics import LEVELS
+from clusterproof.checker.k8s.drill.report.notes import joined, sentences
+from clusterproof.checker.k8s.drill.report.overview import Entry, entries_of, full_diagnostics, outcome_text
+from clusterproof.checker.k8s.drill.report.service_map import service_map
+from clusterproof.checker.k8s.drill.report.story import line_text
+from clusterproof.checker.k8s.drill.report.table import harmful
+from clusterproof.checker.k8s.drill.report.words import outage_text, short_names
+from clusterproof.checker.k8s.drill.result import DrillResult
+from clusterproof.checker.k8s.events.catalogue import Event
+from clusterproof.checker.k8s.mistakes.wording import MAX_NAMES, some_names
+from clusterproof.checker.render.html.document import Card, Cell, Document, Frame, Snippet, Story, Table
+from clusterproof.checker.render.html.document import Grade as Colour
+from clusterproof.checker.render.maps.service_map import Level, ServiceMap
+from clusterproof.checker.reports.conclusion.acceptance import accepted_lines
+from clusterproof.checker.reports.diagnostics import diagnostic
+from clusterproof.checker.reports.diagnostics.change_diffs import snippet_of
+from clusterproof.checker.reports.files.cluster_run import picture_state
+from clusterproof.checker.request.command_lines import command_of
+from clusterproof.checker.request.request import Request
+
+_COLOURS: Mapping[Level, Colour] = {
+    "ok": "good",
+    "some": "waiting",
+    "maybe": "waiting",
+    "accepted": "accepted",
+    "stuck": "bad",
+    "down": "bad",
+}
+
+Stories = Mapping[tuple[str, str], Story]
+"""By Service and event."""
+
+
+def drill_document(result: DrillResult) -> Document:
+    """The page of a drill that ran with scenes."""
+    asked = result.request or Request(target="")
+    drawn = service_map(result)
+    names = short_names(result.by_name)
+    entries, describer = entries_of(result), Describer(result)
+    cells = ((row, event) for row in result.all_rows for event in result.events if row.outcomes[event.name].scenes)
+    stories = {(row.name, event.name): _story(result, names[row.name], row, event, asked) for row, event in cells}
+    others = joined(each for each in result.notes if each.severity not in LEVELS or each.accepted)
+    notes = (f"{sentences(*group)} [{group[0].rule}]" for group in others)
+    return Document(
+        title="clusterproof drill",
+        command=command_of(asked, "drill"),
+        headline=f"{read_text(result).rstrip('.')}. {outcome_text(result, entries)}",
+        grade=result.conclusion.grade,
+        table=_table(result, drawn, stories),
+        map=drawn,
+        map_stories=stories,
+        heading="Findings, the most surprising first",
+        cards=tuple(_card(each, describer, stories) for each in entries),
+        facts=(
+            ("Covered", tuple(coverage_lines(result.coverage))),
+            ("Accepted", tuple(accepted_lines(result.answers))),
+            ("Notes", (*coverage_notes(result.coverage, verbose=True), *notes)),
+        ),
+    )
+
+
+def _story(result: DrillResult, name: str, row: ServiceResult, event: Event, asked: Request) -> Story:
+    outcome = row.outcomes[event.name]
+    key = (event.name, row.name, bool(outcome.facts[0].stuck))
+    answer = next((each for each in result.answers if each.key == key), None)
+    facts = (("Cause", answer.cause), ("Fix", answer.change)) if answer else ()
+    frames = tuple(
+        Frame(text=line_text(scene), seconds=scene.seconds, struck=scene.struck, state=picture_state(scene.picture))
+        for scene in outcome.scenes
+    )
+    return Story(
+        title=outage_text(name, event, outcome.facts[0]),
+        frames=frames,
+        facts=tuple((heading, (text,)) for heading, text in facts if text),
+        replay=command_of(asked, "drill", "--event", event.name, "-v"),
+        shown=len(frames) - 1 if outcome.grade is Grade.UNFINISHED else frames.index(max(frames, key=_badness)),
+    )
+
+
+def _badness(frame: Frame) -> int:
+    """How bad the worst Service or workload in a frame is."""
+    things = [thing for key, thing in frame.state.items() if not key.startswith("Nodes/")]
+    return max((("good", "waiting", "bad").index(thing["grade"]) for thing in things), default=0)
+
+
+def _table(result: DrillResult, drawn: ServiceMap, stories: Stories) -> Table:
+    """The boxes of the map, the worst first, with a column for each event that does harm. Equal ones share a line."""
+    names = short_names(result.by_name)
+    working = [row for row in result.all_rows if row.broken is None]
+    headings = {event.name: "\n".join(event.heading) for event in harmful(working, result.events) or result.events}
+    alike: dict[object, tuple[list[str], list[Cell]]] = {}
+    for box in sorted(drawn.boxes, key=lambda b: (b.role == "address", sorted(s.badness for s in b.statuses)[::-1]))[
+        ::-1
+    ]:
+        cells = [Cell(text=box.pods)] + [
+            Cell(text=each.text, grade=_COLOURS.get(each.level, ""), story=stories.get((box.name, each.event)))
+            for each in box.statuses
+            if each.event in headings
+        ]
+        alike.setdefault(tuple(each.text for each in cells), ([], cells))[0].insert(0, box.label)
+    return Table(
+        headings=(
+            "Address or Service" if result.entry_points else "Service",
+            "pods",
+            *(headings[each.name] for each in drawn.events if each.name in headings),
+        ),
+        rows=tuple(
+            (Cell(text=some_names(found), names=tuple(found) if len(found) > MAX_NAMES else ()), *cells)
+            for found, cells in alike.values()
+        ),
+        legend=(
+            " ".join(drawn.notes),
+            *harmless_events(working, result.events, names),
+            diagnostic.events_text((each.label, each.name) for each in drawn.events),
+            *dependency_lines(result, names),
+        ),
+    )
+
+
+def _card(entry: Entry, describer: Describer, stories: Stories) -> Card:
+    """A diagnostic with the diff of each of its workloads, and the story of its worst outage."""
+    first, *others = full_diagnostics(entry, describer)
+    facts = [
+        ("Where", (first.place,)),
+        ("Effects", tuple(map(str, first.effects))),
+        ("Events", (diagnostic.with_options(diagnostic.named_events([first])),)),
+        *((label.capitalize(), (text,)) for label, text in first.details),
+        ("Other workloads", (*(f"{e.title} ({e.place})" for e in others), *(each.title for each in first.also))),
+    ]
+    subjects = (describer.subject(each.cause) for each in entry.findings)
+    codes = tuple((name, _code(each)) for name, each in zip(subjects, (first, *others), strict=False) if _code(each))
+    harms = [each.typical[-1] for each in entry.findings[:1]]
+    grade: Colour = "bad" if first.level is diagnostic.Level.ERROR else "waiting"
+    return Card(
+        title=f"{first.tag}: {first.title}",
+        facts=tuple((heading, texts) for heading, texts in facts if any(texts)),
+        grade="accepted" if any(each.expected for each in entry.findings) else grade,
+        code=_code(first),
+        code_by_workload=codes if others else (),
+        stories=tuple(filter(None, (stories.get((each.row, each.event)) for each in harms))),
+    )
+
+
+def _code(found: diagnostic.Diagnostic) -> tuple[Snippet, ...]:
+    further = ([f"# {heading}", *lines] for heading, lines in found.listings if heading.startswith(FURTHER_FIX))
+    return (*map(snippet_of, found.diffs), *(Snippet(text="\n".join(lines)) for lines in further))

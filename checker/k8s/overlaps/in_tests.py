@@ -1,0 +1,28 @@
+"""The search for overlaps as a test runs it: without a command line."""
+
+from __future__ import annotations
+
+from pathlib import Path
+
+from clusterproof.checker import work_clock
+from clusterproof.checker.explore.profiles import Profile
+from clusterproof.checker.k8s.drill.simulate.parallel import Runner
+from clusterproof.checker.k8s.overlaps.report.files import write_traces
+from clusterproof.checker.k8s.overlaps.report.whole import Presentation, overlaps_report
+from clusterproof.checker.k8s.overlaps.run import Effort, OverlapPlan
+from clusterproof.checker.reports.conclusion.expected import ExpectedFindings
+from clusterproof.checker.reports.files.evidence_files import Evidence
+from clusterproof.checker.reports.report_files import Report
+from clusterproof.checker.search.shared.memory import rare_collections
+
+
+@rare_collections()
+def report_for_tests(plan: OverlapPlan, directory: Path | None, seconds: float | None = None, seed: int = 0) -> Report:
+    """Search, and write traces and pictures into a folder. Ctrl-C ends the tests, and not only the search."""
+    seconds = seconds or plan.facts.request.bounds.get("seconds", Profile().seconds) or float("inf")
+    result = plan.run(Effort(deadline=work_clock.now() + seconds, seed=seed, runner=Runner()))
+    if result.effort.runner.interrupted:
+        raise KeyboardInterrupt
+    expected = ExpectedFindings(accepted=plan.facts.accepted, earlier={})
+    evidence = write_traces(result, directory) if directory else Evidence()
+    return overlaps_report(result, Presentation(expected=expected, evidence=evidence))

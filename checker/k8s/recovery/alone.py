@@ -1,0 +1,111 @@
+"""Plays each event alone on the simulator. That finds most flaws long before a search has its initial states."""
+
+from __future__ import annotations
+
+from collections import Counter
+from collections.abc import Callable, Iterator
+from itertools import product
+from typing import Any
+
+from clusterproof import Action
+from clusterproof.checker.k8s.recovery.excused import waiting_cells
+from clusterproof.checker.k8s.recovery.plan import EventPlan, WorkloadGroup
+from clusterproof.checker.k8s.recovery.questions import ROLLOUT, Question
+from clusterproof.checker.k8s.simulator.scenarios import Move, Scenario, ScenarioPlayer
+from clusterproof.checker.k8s.simulator.simulation import Simulation, with_sampled_start
+from clusterproof.checker.k8s.simulator.usual_placements import look_of_nodes
+from clusterproof.checker.request.request import PLACEMENT, USUAL
+from clusterproof.checker.request.subject import Preparation
+from clusterproof.checker.results.cell import EventCell
+from clusterproof.checker.results.result import PropertyKey, PropertyResult
+from clusterproof.groups import grouped
+from clusterproof.models.kubernetes.api.refs import Ref
+from clusterproof.models.kubernetes.check_scope import FAULTS, USER_ACTIONS
+from clusterproof.models.kubernetes.components.lost_zones import can_lose_zone_of, worker_of_each_zone
+from clusterproof.models.kubernetes.components.user_commands import COMMANDS
+from clusterproof.system import Bounds
+from clusterproof.wording import dashed
+
+MAX_DEPLOYMENT_STEPS = 20_000
+"""A deployment that takes more steps probably never ends."""
+
+
+def simulation_of(plan: EventPlan, group: WorkloadGroup, preparation: Preparation, times: int = 1) -> Simulation:
+    """The simulation in which all events may happen to a group. times: as in `with_questions`."""
+    request = with_sampled_start(plan.request_for(group, group.questions, times))
+    return Simulation(plan.subject_for(request, preparation))
+
+
+def one_placement(seconds: float | None = None) -> Preparation:
+    """The options for the single initial state in which events are played alone."""
+    return Preparation(bounds=Bounds(states=MAX_DEPLOYMENT_STEPS, seconds=seconds), first_only=True)
+
+
+def action_of(question: Question) -> Action[Any]:
+    """The action of the model that starts an event."""
+    if question.workload:
+        return next(each.action for each in COMMANDS[ROLLOUT].steps if each.kind == Ref.named(question.workload).kind)
+    return {**FAULTS, **USER_ACTIONS}[question.start]
+
+
+def played_alone(
+    plan: EventPlan,
+    group: WorkloadGroup,
+    simulation: Simulation,
+    may_play: Callable[[Question], bool],
+    waiting: list[EventCell] | None = None,
+) -> Iterator[tuple[Question | None, PropertyResult]]:
+    """What each question breaks. It is None for what is broken without any event.
+
+    may_play: is asked before each run of a question.
+    waiting: gets a part for each cell whose runs have needed an excuse.
+    """
+    if simulation.subject.unstarted or not simulation.subject.system.is_timed:
+        return
+    asks_more = plan.additions.properties
+    always = simulation.broken_by(Scenario(), judges_steps=asks_more)
+    if simulation.failure:
+        return
+    yield from ((None, simulation.result(each)) for each in always)
+    broken: dict[tuple[str, str], set[PropertyKey]] = {}
+    questions = filter(plan.can_decide, group.questions)
+    # A rollout takes the most steps. A failure although the worker returns says more than one without it.
+    for question in sorted(questions, key=lambda each: (each.effects.rolls_out, each.effects.loses_a_worker)):
+        known = broken.setdefault(question.column, {each.instance.key for each in always})
+        asked = plan.properties_for(group, [question])
+        player = simulation.player()
+        is_usual = plan.request.settings.get(PLACEMENT) == USUAL
+        moves = moves_on_each_worker(question, player) if is_usual else moves_for(question, player)
+        for move, starts_late in product(moves, player.late_starts):
+            if not may_play(question):
+                break
+            judges_steps = asks_more or question.effects.stops_the_control_plane
+            found = simulation.broken_by(Scenario((move,), starts_late=starts_late), known, judges_steps=judges_steps)
+            if waiting is not None:
+                waiting += waiting_cells(plan, group, question, simulation.needed_excuses)
+            known.update(each.instance.key for each in found)
+            own = (each for each in found if dashed(each.instance.prop.name) in asked)  # not those of other events
+            yield from ((question, simulation.result(each, [question.event])) for each in own)
+
+
+def moves_for(question: Question, player: ScenarioPlayer) -> list[Move]:
+    """A rollout is that of one workload. Other events strike each zone, or each workload."""
+    action = action_of(question)
+    if question.workload:
+        return [Move(action, player.targets(action).index((Ref.named(question.workload).qualified_name,)))]
+    if question.effects.loses_a_zone:
+        player.rewind()  # the positions of nodes depend on the pods
+        scope, targets = player.state.scope, player.targets(action)
+        return [Move(action, targets.index((n,))) for n in worker_of_each_zone(scope) if can_lose_zone_of(scope, n)]
+    return player.moves_of(action)
+
+
+def moves_on_each_worker(question: Question, player: ScenarioPlayer) -> list[Move]:
+    """Like `moves_for`, but an event that takes a worker strikes one of each kind that has pods, the fullest first."""
+    if not question.effects.takes_a_worker:
+        return moves_for(question, player)
+    player.rewind()
+    action, looks = action_of(question), look_of_nodes(player.state)
+    targets, load = player.targets(action), Counter(pod.node for pod in player.state.pods.values() if pod.node)
+    alike = grouped((looks[n], (n,)) for n, _ in load.most_common() if (n,) in targets)
+    return [Move(action, targets.index(each[0])) for each in alike.values()]

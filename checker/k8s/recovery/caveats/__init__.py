@@ -1,0 +1,1 @@
+"""What the search of a group leaves out, and what answers for it."""

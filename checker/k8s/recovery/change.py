@@ -1,0 +1,139 @@
+"""`check --from`: searches only the groups whose model has changed, and finds out which of their findings are old."""
+
+from __future__ import annotations
+
+from collections import Counter
+from collections.abc import Callable
+from contextlib import chdir
+from pathlib import Path
+
+import attrs
+
+from clusterproof.checker.k8s.mistakes.changes.comparison import Change
+from clusterproof.checker.k8s.mistakes.of_change import with_mistakes_of_change
+from clusterproof.checker.k8s.recovery.cells import cells_of
+from clusterproof.checker.k8s.recovery.group_keys import GroupKeys
+from clusterproof.checker.k8s.recovery.plan import EventPlan, WorkloadGroup
+from clusterproof.checker.k8s.recovery.proving import check_events
+from clusterproof.checker.k8s.recovery.questions import Question
+from clusterproof.checker.k8s.recovery.room.shared_drains import SharedDrains
+from clusterproof.checker.k8s.recovery.selection import with_only_cells
+from clusterproof.checker.reports.conclusion.baseline import EarlierFindings
+from clusterproof.checker.reports.conclusion.expected import findings_of
+from clusterproof.checker.reports.conclusion.unread import errors_of
+from clusterproof.checker.reports.terminal.progress import ProgressLine
+from clusterproof.checker.request.subject import Preparation, Subject
+from clusterproof.checker.results.account import Entry
+from clusterproof.checker.results.cell import CellKey, EventCell
+from clusterproof.checker.results.mistake import MistakeKey
+from clusterproof.checker.results.result import CheckResult
+from clusterproof.checker.results.stop_reason import StoppedBy, stopped_by
+from clusterproof.checker.results.verdict import Verdict
+from clusterproof.checker.running.one_check import OneCheck, with_time_left
+from clusterproof.data_classes import frozen
+from clusterproof.models.kubernetes.api.omissions import Omission, Reason
+
+_OF_OBJECTS = (Reason.REFUSED, Reason.DOUBTFUL, Reason.VARIABLE)
+
+
+@frozen(kw_only=True, eq=False)
+class EarlierVersion:
+    """The version with which a check is compared."""
+
+    name: str
+    subject: Subject | None = None
+    """None if it has nothing to check. Then everything is new."""
+    directory: Path = Path()
+    """The folder in which its paths are valid."""
+    problem: str = ""
+    """Why it could not be read; empty if it could, or did not exist."""
+    compare: Callable[[Subject, Subject], Change] | None = None
+    """Gives the change from its subject to another one."""
+
+    def with_mistakes(self, new: Subject) -> Subject:
+        """The new version, with the mistakes that only the change shows, such as a refused update."""
+        if self.subject is None or self.compare is None or new.mistakes is None:
+            return new
+        change = self.compare(self.subject, new)
+        return attrs.evolve(new, mistakes=with_mistakes_of_change(new.mistakes, change, new.request))
+
+    @property
+    def mistakes(self) -> set[MistakeKey]:
+        """The mistakes that it has itself."""
+        return {each.key for each in self.subject.mistakes or ()} if self.subject else set()
+
+    def changed_part(self, selected: Subject, whole: Subject) -> tuple[Subject, tuple[EventCell, ...]]:
+        """The subject with the searches that the change calls for, and its other cells.
+
+        whole: the new version with all its questions, of which the user has `selected` some.
+        """
+        plan, unchanged = EventPlan.of(selected), self._unchanged_cells(whole)
+        # Left alone in the plan, idle groups would be searched, although the whole check leaves them out.
+        wanted = cells_of(attrs.evolve(plan, groups=tuple(plan.searched)))
+        subject = with_only_cells(selected, {*wanted} - unchanged)
+        if self.problem:
+            warning = f"Every finding counts as new, because {self.name} cannot be checked: {self.problem}"
+            subject = attrs.evolve(subject, file_warnings=(warning, *subject.file_warnings))
+        searched = set(cells_of(EventPlan.of(subject)))
+        rest = (key for key in cells_of(plan) if key not in searched)
+        return subject, tuple(EventCell(workload=key[0], event=key[1], is_unchanged=key in unchanged) for key in rest)
+
+    def _unchanged_cells(self, new: Subject) -> set[CellKey]:
+        """The cells that would get the same verdict as in this version."""
+        if self.subject is None:
+            return set()
+        old_plan, plan = EventPlan.of(self.subject), EventPlan.of(new)
+        with chdir(self.directory):
+            known = set(map(GroupKeys(old_plan).of, old_plan.groups))
+        keys = GroupKeys(plan)
+        changed, drains = {each for each in plan.groups if keys.of(each) not in known}, SharedDrains(plan=plan)
+        holding = [name for each in drains.holders(changed) for name in each.workloads]
+        # No key has what only the account knows, such as fewer replicas than run now. It ignores unsearched events.
+        reopened = _reopened_events(old_plan, plan, {name for each in changed for name in each.workloads})
+
+        def is_changed(group: WorkloadGroup, question: Question) -> bool:
+            """A changed group may also hold up the drain that another group, or one of its servers, waits for."""
+            if group.loses_a_zone:  # no key has the places of the pods, or the room that the other groups take
+                return True
+            if question.event in reopened:
+                return True
+            needed = (group, *(each.server for each in group.guards))
+            return group in changed or (
+                question.effects.drains and any(drains.may_wait_for(e, holding) for e in needed)
+            )
+
+        # No key has the status of the pods, or says that a server of the group is broken.
+        broken = {name for each in {*plan.contradictions} - {*old_plan.contradictions} for name in each.workloads}
+        return {each for each in cells_of(plan) if each[0] not in broken} - {*cells_of(plan.only(is_changed))}
+
+    def same_errors(self, new: Subject) -> list[Omission]:
+        """The bad objects of the new version that this one has, too. A missing source may hide any change."""
+
+        def identity(error: Omission) -> tuple[str, str, str, Reason]:
+            return error.kind, error.namespace, error.name, error.reason
+
+        known = Counter(map(identity, errors_of(self.subject) if self.subject else ()))
+        added = Counter(map(identity, errors_of(new))) - known
+        return [each for each in errors_of(new) if each.reason in _OF_OBJECTS and identity(each) not in added]
+
+    def findings(self, result: CheckResult, check: OneCheck, progress: ProgressLine) -> EarlierFindings:
+        """Its findings in the cells that the new version refutes, as far as the time that is left shows them."""
+        refuted = {each.key for each in result.cells if each.verdict is Verdict.REFUTED}
+        is_interrupted = any(stopped_by(each.cut) is StoppedBy.USER for each in result.explorations)
+        if self.subject is None or not refuted or is_interrupted:
+            return {}
+        with chdir(self.directory):
+            subject = with_only_cells(self.subject, refuted)
+            subject = with_time_left(subject, subject.request.all_bounds(), Preparation(started=progress.started))
+            earlier = check_events(subject, attrs.evolve(check, stop_at_first=False, checkpoints=None), progress)
+            return findings_of(earlier, subject)
+
+
+def _reopened_events(old: EventPlan, new: EventPlan, changed: set[str]) -> set[str]:
+    """Those with an entry that is open for a new reason, or through which a changed workload affects others."""
+    known = {(each.about, each.event, each.why) for each in old.account if each.answer is None}
+
+    def is_new(entry: Entry) -> bool:
+        return (entry.about, entry.event, entry.why) not in known or (entry.about in changed and bool(entry.affects))
+
+    return {each.event for each in new.account if each.answer is None and is_new(each)}

@@ -1,0 +1,61 @@
+"""Answers a request about recovery from events."""
+
+from __future__ import annotations
+
+from collections.abc import Sequence
+from typing import TYPE_CHECKING
+
+from clusterproof.checker.k8s.recovery.account.closing import with_closed_account
+from clusterproof.checker.k8s.recovery.mistakes import with_mistakes
+from clusterproof.checker.k8s.recovery.plan import EventPlan
+from clusterproof.checker.k8s.recovery.planning import events_subject
+from clusterproof.checker.k8s.recovery.selection import with_only_part
+from clusterproof.checker.reports.terminal.progress import ProgressLine
+from clusterproof.checker.request.request import Request
+from clusterproof.checker.request.subject import Part, Preparation, Subject
+from clusterproof.checker.results.contradicted import with_contradictions
+from clusterproof.checker.results.result import CheckResult
+from clusterproof.checker.running.one_check import OneCheck
+from clusterproof.checker.running.procedure import Procedure
+from clusterproof.checker.search.shared.machines import Machines
+
+if TYPE_CHECKING:  # Hypothesis is slow to load
+    from clusterproof.checker.explore import ScopeChoice
+    from clusterproof.checker.running.phases import Phases
+
+
+class EventProcedure(Procedure):
+    """The procedure for `--event`."""
+
+    def prepared(self, request: Request, preparation: Preparation, title: str) -> Subject:
+        """Plan the searches, and find the mistakes. Half a plan gives no report, so Ctrl-C is not deferred."""
+        return with_mistakes(events_subject(title, request, preparation))
+
+    def with_only_part(self, subject: Subject, part: Part) -> Subject:
+        """Divide the searches by group and event."""
+        return with_only_part(subject, part)
+
+    def checked(
+        self, subject: Subject, check: OneCheck, progress: ProgressLine, machines: Machines | None
+    ) -> tuple[CheckResult, Subject]:
+        """Simulate each event, and then search every order."""
+        from clusterproof.checker.k8s.recovery.proving import check_events  # a random search does not need the engines
+
+        return with_closed_account(EventPlan.of(subject), check_events(subject, check, progress, machines)), subject
+
+    def scopes(self, request: Request) -> list[Request]:
+        """A plan has one scope."""
+        return [request]
+
+    def explored(self, phases: Phases, scopes: Sequence[ScopeChoice]) -> CheckResult:
+        """Play each event alone, and then scenarios of several."""
+        from clusterproof.checker.k8s.recovery.drawing import (  # Hypothesis is slow to load
+            ScenarioTrials,
+            explore_events,
+        )
+
+        assert not scopes
+        end = phases.at(1)
+        result = explore_events(phases.subject, phases.search.until(end), phases.progress)
+        result = with_closed_account(EventPlan.of(phases.subject), result)
+        return with_contradictions(phases.with_trials(result, end, ScenarioTrials), phases.subject.contradictions)

@@ -1,0 +1,1 @@
+"""The exhaustive search of one question about one group."""

@@ -1,0 +1,128 @@
+"""Lets a search that passes its allowance end without a verdict, so that size alone fails no run.
+
+Only the report sees such a result. Whatever rests on a search, such as the drain of another group, sees UNDETERMINED.
+"""
+
+from __future__ import annotations
+
+import math
+from collections.abc import Callable, Collection, Iterable, Sequence
+from typing import Any
+
+import attrs
+
+from clusterproof.checker.check.obligations import Obligations
+from clusterproof.checker.k8s.recovery.caveats.additions import Additions
+from clusterproof.checker.k8s.recovery.questions import Question
+from clusterproof.checker.request.request import Request
+from clusterproof.checker.request.subject import Subject
+from clusterproof.checker.results.reasons import ONLY_SIMULATED, joined_reasons, parts_of
+from clusterproof.checker.results.result import CheckResult, PropertyKey, PropertyResult
+from clusterproof.checker.results.stop_reason import StoppedBy, stopped_by
+from clusterproof.checker.results.verdict import Verdict
+from clusterproof.groups import grouped
+from clusterproof.limits import Effect, Limit, LimitKind
+from clusterproof.runtime.compiled import Compiled
+from clusterproof.runtime.instances import PropertyInstance
+from clusterproof.system import Bounds, System
+
+MAX_STATES = 20_000
+"""The allowance of each search with `large_searches: simulate`."""
+MAX_WORK = 280_000
+"""The same in states times pods, because each pod makes a state more expensive.
+
+Up to 14 pods keep all their states. That is about the largest Deployment whose rollout or reboot fits in them.
+"""
+GENERAL_STATES_FACTOR = 10
+"""Both count the states of the engine `termination`. The general engines find about this many for the same work."""
+MAX_GENERAL_PODS = 3
+"""With more pods, that factor shrinks in proportion. For 20 pods, ten times the states took 42 seconds and 1 GiB."""
+MAX_ADDED_STATES = 100_000
+"""Without that setting, the allowance of a search that `--event all` adds for a circular wait."""
+
+
+def can_be_simulated(request: Request) -> bool:
+    """Whether the setting can apply. The simulations need a clock, and play no fault or action that the user names."""
+    has_more = Additions.of(request).has_further_events
+    return bool(request.events) and not has_more and request.settings.get("timing") != "untimed"
+
+
+def _has_allowance(request: Request) -> bool:
+    return request.simulates_large_searches and can_be_simulated(request)
+
+
+def bounds_of_check(request: Request, bounds: Bounds) -> Bounds:
+    """The bounds of all searches of a check. A bound on states that the user has given stays."""
+    if _has_allowance(request) and bounds.states is None:
+        return attrs.evolve(bounds, states=MAX_STATES)
+    return bounds
+
+
+def allowance_of(request: Request, question: Question, bounds: Bounds) -> tuple[Bounds, LimitKind | None]:
+    """The bounds of a search whose simulations have passed, and the limit of its cells if it exceeds their states.
+
+    There is no such limit if the user's bound ends the search before its allowance does. It is then UNDETERMINED.
+    """
+    states = math.inf if bounds.states is None else bounds.states
+    if _has_allowance(request) and states >= MAX_STATES:
+        return bounds, LimitKind.LARGE_SEARCH
+    if question.is_added and states > MAX_ADDED_STATES:
+        return attrs.evolve(bounds, states=MAX_ADDED_STATES), LimitKind.ONLY_SIMULATED
+    return bounds, None
+
+
+def with_allowed_work(request: Request, subject: Subject, *, counts_pods: bool) -> System[Any]:
+    """The system of a search that the setting may end, with fewer states the more each of them costs.
+
+    A bound on states that the user has given stays. The placements are found before, because all events share them.
+    """
+    system = subject.system
+    if request.bounds.get("states") or system.bounds.states != MAX_STATES:
+        return system
+    pods = max(1, len(system.initial_states[0].pods))
+    if counts_pods:
+        system = attrs.evolve(system, bounds=attrs.evolve(system.bounds, states=min(MAX_STATES, MAX_WORK // pods)))
+    if subject.incomplete:  # without all placements, more states would prove nothing
+        return system
+    factor = GENERAL_STATES_FACTOR * MAX_GENERAL_PODS // max(pods, MAX_GENERAL_PODS)
+    return attrs.evolve(system, general_states_factor=max(1, factor))
+
+
+def is_too_large(one: PropertyResult) -> bool:
+    """Whether the bound on states has left a property undecided."""
+    return one.verdict is Verdict.UNDETERMINED and StoppedBy.STATES in map(stopped_by, parts_of(one.reason))
+
+
+def as_simulated(
+    result: CheckResult,
+    system: System[Any],
+    refuted: Collection[PropertyKey],
+    further_limits: Callable[[PropertyResult], Iterable[Limit]],
+) -> CheckResult:
+    """The result in which the simulations answer for the properties that the search was too large for.
+
+    refuted: what the simulations have broken.
+    further_limits: the limits that a proof of a property would have, besides those of the system.
+    """
+    of_system = limits_in(system, Obligations.of(Compiled(system), None).open)
+
+    def answered(one: PropertyResult) -> PropertyResult:
+        if not is_too_large(one) or one.key in refuted or one.kind == "reachable":
+            return one
+        return only_simulated(one, [*of_system(one), *further_limits(one)], ONLY_SIMULATED)
+
+    return attrs.evolve(result, properties=tuple(map(answered, result.properties)))
+
+
+def limits_in(system: System[Any], instances: Iterable[PropertyInstance]) -> Callable[[PropertyResult], list[Limit]]:
+    """A function for the limits that a system would give to the proof of a property."""
+    by_key = grouped((each.key, each) for each in instances)
+    return lambda one: [limit for each in by_key.get(one.key, ()) for limit in system.limits(each.prop, each.arguments)]
+
+
+def only_simulated(one: PropertyResult, limits: Sequence[Limit], reason: str) -> PropertyResult:
+    """What would void a proof also voids a simulation. Otherwise a workload would pass by being large."""
+    one = attrs.evolve(one, limits=tuple(dict.fromkeys(limits)))
+    if voiding := [str(each) for each in one.limits if each.kind.effect is Effect.VOIDS]:
+        return attrs.evolve(one, verdict=Verdict.UNDETERMINED, reason=joined_reasons(voiding), is_simulated=False)
+    return attrs.evolve(one, verdict=None, reason=reason, is_simulated=True)

@@ -1,0 +1,54 @@
+"""Tells whoever waits for a long search what is known already, what makes it large, and how to bound it."""
+
+from __future__ import annotations
+
+from collections.abc import Collection, Iterator, Sequence
+
+from attrs import field
+
+from clusterproof.checker.k8s.recovery.plan import WorkloadGroup
+from clusterproof.checker.k8s.recovery.searches.event_search import EventSearch
+from clusterproof.checker.k8s.recovery.searches.large_searches import can_be_simulated
+from clusterproof.checker.reports.terminal.progress import ProgressLine
+from clusterproof.checker.search.shared.search_options import Progress
+from clusterproof.data_classes import define
+from clusterproof.models.kubernetes.couplings import couplings
+from clusterproof.system import Bounds
+from clusterproof.wording import some_of
+
+
+@define(eq=False)
+class LongSearches:
+    """The progress of the searches of a check, with at most one line of advice for each group."""
+
+    searches: Sequence[EventSearch]
+    bounds: Bounds
+    line: ProgressLine
+    failed: Collection[WorkloadGroup]
+    """The groups that have failed a scenario, of which their searches know nothing."""
+    _advised: set[WorkloadGroup] = field(init=False, factory=set)
+
+    def show(self, progress: Progress) -> None:
+        """A search that has a bound on states, or an allowance of its own, needs no advice."""
+        for search in (self.searches[number] for number in progress.long_searches):
+            if self.bounds.states is None and not search.question.is_added and search.group not in self._advised:
+                self._advised.add(search.group)
+                self.line.advise(" ".join(_sentences(search, has_failed=search.group in self.failed)))
+        self.line.search(progress)
+
+
+def _sentences(search: EventSearch, *, has_failed: bool) -> Iterator[str]:
+    group, question = search.group, search.question
+    has_passed = search.is_simulated and not (has_failed or search.refuted) and can_be_simulated(search.plan.request)
+    yield f"The search of the event {question.event} for {some_of(group.rows(question))} is large."
+    if has_passed:
+        yield "Its simulations have passed, which is not a proof."
+    if search.why_joined:
+        yield search.why_joined
+    elif quotas := [f"ResourceQuota/{each}" for each in (group.under_quota or group).constants.quotas]:
+        yield f"More orders of steps matter, because {some_of(quotas)} may refuse its pods."
+    elif why := next(couplings(group.constants, evicts=question.effects.drains), ""):
+        yield f"More orders of steps matter, because {why}."
+    yield "To stop sooner, add --bound seconds=N."
+    if has_passed:
+        yield "To accept the simulations, write large_searches: simulate in the check file."

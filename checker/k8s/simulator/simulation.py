@@ -1,0 +1,142 @@
+"""Plays scenarios on the subject of an ordinary request, and turns those that fail into its counterexamples."""
+
+from __future__ import annotations
+
+from collections.abc import Collection, Iterable, Sequence
+from functools import cached_property
+
+import attrs
+from attrs import field
+
+from clusterproof.checker import work_clock
+from clusterproof.checker.check.obligations import Obligations
+from clusterproof.checker.check.selection import with_traces
+from clusterproof.checker.k8s.simulator.scenarios import Scenario, ScenarioPlayer
+from clusterproof.checker.request.own_code import own_actions_of
+from clusterproof.checker.request.request import Request
+from clusterproof.checker.request.shared_traces import trace_with_request
+from clusterproof.checker.request.subject import Subject
+from clusterproof.checker.results.coverage import Coverage
+from clusterproof.checker.results.result import CheckResult, Exploration, PropertyKey, PropertyResult
+from clusterproof.checker.results.stop_reason import StopReason
+from clusterproof.checker.results.verdict import Verdict
+from clusterproof.checker.running.unexplored import unexplored
+from clusterproof.checker.search.replay.replay import ReplayError
+from clusterproof.checker.search.shared.answers import Counterexample, EngineAnswer
+from clusterproof.checker.search.simulator import LimitError
+from clusterproof.checker.search.simulator.records import OwnActionError, StepLimitError
+from clusterproof.data_classes import define
+from clusterproof.excuses import Excuse
+from clusterproof.properties.needed_excuses import needed_excuses
+from clusterproof.runtime.compiled import Compiled
+from clusterproof.runtime.instances import PropertyInstance
+
+
+def with_sampled_start(request: Request) -> Request:
+    """The request that begins in some placements, because a large cluster has too many to find them all."""
+    if request.settings.get("start") == "apply":
+        return request
+    return attrs.evolve(request, settings={**request.settings, "start": "sampled"})
+
+
+@define(eq=False)
+class Simulation:
+    """The scenarios of one subject, which must have initial states and a clock."""
+
+    subject: Subject
+    runs: int = field(init=False, default=0)
+    """The number of scenarios that were played to their end."""
+    seconds: float = field(init=False, default=0.0)
+    failure: str = field(init=False, default="")
+    """Why the last of the other scenarios has no answer."""
+    own_error: str = field(init=False, default="")
+    """What an action of the user has raised in a scenario, or that a scenario with such actions has not ended."""
+    needed_excuses: dict[str, Excuse] = field(init=False, factory=dict)
+    """The workloads that still wait for a lost worker at the end of the last scenario. No repair brings one back."""
+    _player: ScenarioPlayer | None = field(init=False, default=None)
+    _compiled: Compiled | None = field(init=False, default=None)
+
+    @property
+    def steps(self) -> int:
+        """The number of steps so far."""
+        return self._player.steps_played if self._player else 0
+
+    @property
+    def compiled(self) -> Compiled:
+        """The system on rows, which only runs that are judged need."""
+        self._compiled = self._compiled or Compiled(self.subject.system)
+        return self._compiled
+
+    @cached_property
+    def open_instances(self) -> Sequence[PropertyInstance]:
+        """The properties in scope, for each of their objects."""
+        return Obligations.of(self.compiled, None).open
+
+    def player(self) -> ScenarioPlayer:
+        """The simulator that begins in the first initial state."""
+        self._player = self._player or ScenarioPlayer(self.subject.system)
+        return self._player
+
+    def broken_by(
+        self, scenario: Scenario, known: Collection[PropertyKey] = (), *, judges_steps: bool = False
+    ) -> list[Counterexample]:
+        """Play a scenario, and return its counterexamples.
+
+        known: the properties that need no further one.
+        judges_steps: also judge a run that ends well. That takes several times as long.
+        """
+        started, found = work_clock.now(), []
+        self.needed_excuses = {}
+        try:
+            player = self.player()
+            if player.play(scenario) or judges_steps:
+                instances = [each for each in self.open_instances if each.key not in known]
+                found = player.counterexamples(self.compiled, instances) if instances else []
+        except (LimitError, ReplayError) as error:
+            self.failure = f"a simulated run has no answer: {error}"
+            if isinstance(error, OwnActionError):
+                self.own_error = str(error)
+            elif isinstance(error, StepLimitError) and own_actions_of(self.subject.system):
+                self.own_error = f"a run with your actions does not end: {error}.\n  use check to see its loop"
+        else:
+            self.runs += 1
+            self.needed_excuses = needed_excuses(player.state)
+        self.seconds += work_clock.now() - started
+        return found
+
+    def result(self, found: Counterexample, events: Iterable[str] = ()) -> PropertyResult:
+        """The verdict for a counterexample, with a trace that `replay` can run."""
+        answer = EngineAnswer(
+            instance=found.instance, verdict=Verdict.REFUTED, reason=found.says, counterexamples=(found,)
+        )
+        result = with_traces(self.compiled, answer, len(found.path.rows))
+        traces = (trace_with_request(each, self.subject.request, self.subject) for each in result.traces)
+        return attrs.evolve(result, traces=tuple(attrs.evolve(each, events=tuple(events)) for each in traces))
+
+    def summary(
+        self, found: Iterable[PropertyResult], why_open: str, cut: StopReason, seed: int = 0, profile: str = ""
+    ) -> CheckResult:
+        """The result of all scenarios: some verdicts, and UNDETERMINED for every property."""
+        result = unexplored(attrs.evolve(self.subject, incomplete=why_open), self._compiled)
+        steps, runs = self.steps, self.runs
+        coverage = Coverage(
+            seed=seed,
+            profile=profile,
+            examples=runs,
+            walks=runs,
+            steps=steps,
+            seconds=self.seconds,
+            seen=0,  # the simulator keeps no states
+            at_least=0,
+            new_share=0.0,
+        )
+        exploration = Exploration(
+            states=0,
+            transitions=steps,
+            stuttering=0,
+            depth=0,
+            seconds=self.seconds,
+            cut=cut,
+        )
+        properties = (*found, *result.properties)
+        return attrs.evolve(result, properties=properties, coverage=coverage, explorations=(exploration,))

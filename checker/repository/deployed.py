@@ -1,0 +1,158 @@
+"""The rendered units of a folder or a check file."""
+
+from __future__ import annotations
+
+from collections.abc import Collection, Iterable, Mapping, Sequence
+from pathlib import Path
+from typing import Any
+
+from attrs import Factory
+
+from clusterproof.checker.repository.gitops.gitops import UnitTree, is_deployer
+from clusterproof.checker.repository.guessed_webhooks import exempt_guessed_namespaces
+from clusterproof.checker.repository.made_up_namespaces import restore_ties
+from clusterproof.checker.repository.sources import Declaration
+from clusterproof.checker.repository.units import BASE, CHART, FILES, KUSTOMIZATION, Rendered, Skipped, Unit
+from clusterproof.data_classes import frozen
+from clusterproof.limits import Limit
+from clusterproof.models.kubernetes.api.omissions import Omission, Reason
+from clusterproof.models.kubernetes.api.refs import Ref
+from clusterproof.models.kubernetes.manifests.contents import Contents
+from clusterproof.models.kubernetes.manifests.errors import one_line
+from clusterproof.models.kubernetes.manifests.resources import Resource, ref_to
+from clusterproof.models.kubernetes.manifests.secret_values import SecretValues
+
+
+@frozen(kw_only=True, eq=False)
+class Deployed:
+    """The units that are deployed together."""
+
+    units: Sequence[Rendered]
+    empty: Sequence[Rendered] = ()
+    """The further units, which render to nothing."""
+    skipped: dict[Unit, Skipped] = Factory(dict)
+    environment: str = ""
+    """The environment that was read; empty if there is no choice."""
+    environments: Sequence[str] = ()
+    """The names of all environments."""
+    warnings: Sequence[str] = ()
+    ran_programs: bool = False
+    """Whether a program ran, so that reading the folder again needs it."""
+    has_requested_environment: bool = True
+    """Whether the environment that the user asked for exists."""
+    declaration: Declaration | None = None
+    """What the user has declared, if that is where the units come from."""
+    guessed_in: Path | None = None
+    """The folder as the user typed it, if the units or their values are a guess."""
+    assumed_urls: Mapping[str, str] = Factory(dict)
+    """The URLs that are taken for this repository, each with the path that suggests it."""
+    roots: Sequence[Rendered] = ()
+    """The guessed units, those with most workloads first. Flux or Argo CD deploy the others from them."""
+    essential: Sequence[Rendered] = ()
+    """The units whose omissions make the run fail: declared sources, or the main part of a folder."""
+    doubtful: Collection[Rendered] = ()
+    """The units that may not be deployed at all."""
+    limits: Sequence[Limit] = ()
+    """What the proofs of workloads assume about guessed and made-up namespaces."""
+    secrets: SecretValues = Factory(SecretValues)
+    """The values that no output may show."""
+    path: Path = Path()
+    """The folder that was read, as an absolute path."""
+    root: Path = Path()
+    """The root of its repository."""
+    is_repository: bool = True
+    """False for a subfolder: the user has named it, so a mistake in a doubtful unit must not pass."""
+
+    @property
+    def resources(self) -> list[Resource]:
+        """The objects of all units, except the Flux and Argo CD objects that only deploy others."""
+        found = [each for unit in self.units for each in unit.resources if not is_deployer(each)]
+        is_ordered = self.ran_programs or self.declaration is not None
+        return found if is_ordered else sorted(found, key=lambda each: Path(each.file))  # as kubectl applies
+
+    @property
+    def has_alternatives(self) -> bool:
+        """Whether a guess chose among alternatives, so that the units may not belong together."""
+        return Skipped.VARIANT in self.skipped.values()
+
+    @property
+    def missing(self) -> list[Omission]:
+        """The omissions without which no answer is about what is deployed."""
+        return _omissions(self.essential)
+
+    @property
+    def contents(self) -> Contents:
+        """What the loader of manifests needs."""
+        return Contents(
+            resources=self.resources,
+            omitted=_omissions(self.units),
+            errors=[each for unit in self.units for each in unit.errors],
+            warnings=self.warnings,
+            secrets=self.secrets,
+            doubtful=_files(self.doubtful) - _files(each for each in self.units if each not in self.doubtful),
+        )
+
+
+def deployed_of(tree: UnitTree, warnings: Iterable[str] = (), **fields: Any) -> Deployed:
+    """The units of a tree that is complete. fields: those of `Deployed` that the tree does not know."""
+    units = [each for each in tree.parents if each.resources or each.omitted or each.errors]
+    workspace = tree.kustomizations.workspace
+    workspace.secrets.learn(each for unit in units for each in unit.resources)
+    for unit in units:
+        _mask(unit, workspace.secrets)
+    warnings = (*warnings, *workspace.renderers.warnings())
+    reached = {path for each in units for path in each.folders}
+    skipped = {
+        unit: why
+        for unit, why in tree.skipped.items()
+        if unit.path not in reached or unit.kind not in (FILES, KUSTOMIZATION, CHART)
+    }
+    limits = restore_ties(units)
+    if not (workspace.settings.namespace or workspace.settings.guesses_as_in_0_6):
+        limits += exempt_guessed_namespaces(units)
+    return Deployed(
+        units=units,
+        empty=[each for each in tree.parents if each not in units],
+        skipped=skipped,
+        limits=[*dict.fromkeys(limits)],
+        warnings=[*map(one_line, (*(line for each in tree.parents for line in each.warnings), *warnings))],
+        ran_programs=workspace.ran_programs,
+        secrets=workspace.secrets,
+        assumed_urls={workspace.secrets.masked(url): path for url, path in workspace.assumed_urls.items()},
+        path=workspace.folder,
+        root=workspace.root,
+        **fields,
+    )
+
+
+def renamed_since_0_6(folders: Iterable[Deployed]) -> dict[str, str]:
+    """The name of each object that the guess of release 0.6 put into another namespace, by its name there."""
+    units = [unit for each in folders for unit in each.units]
+    refs = [(unit, ref_to(e)) for unit in units for e in unit.resources]
+    present = {ref for _, ref in refs}
+    moved = {Ref(ref.kind, ref.name, unit.earlier_namespace): ref for unit, ref in refs if unit.earlier_namespace}
+    return {str(old): str(new) for old, new in moved.items() if old not in present}
+
+
+def _omissions(units: Iterable[Rendered]) -> list[Omission]:
+    """What the units lack. A line that names a remote base counts once, however many units include it."""
+    found = enumerate(each for unit in units for each in _without_moot_fields(unit.omitted))
+    return [*{each if each.kind == BASE else number: each for number, each in found}.values()]
+
+
+def _without_moot_fields(omitted: Sequence[Omission]) -> list[Omission]:
+    """A unit that is missing anyway does not count again for its fields that are not understood."""
+    missing = {(each.kind, each.name) for each in omitted if each.reason is not Reason.FIELD}
+    return [each for each in omitted if each.reason is not Reason.FIELD or (each.kind, each.name) not in missing]
+
+
+def _mask(unit: Rendered, secrets: SecretValues) -> None:
+    """Remove the values of Secrets from what went wrong with a unit, and from the host names that Flux filled in."""
+    unit.errors = [*map(secrets.masked_error, unit.errors)]
+    unit.omitted = [*map(secrets.masked_omission, unit.omitted)]
+    unit.bypassed = [*map(secrets.masked_omission, unit.bypassed)]
+    unit.resources = [*map(secrets.with_masked_hosts, unit.resources)]
+
+
+def _files(units: Iterable[Rendered]) -> set[str]:
+    return {file for unit in units for file in [e.file for e in unit.resources] + [e.file for e in unit.errors]}

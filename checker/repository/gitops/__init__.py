@@ -1,0 +1,1 @@
+"""Follows the objects of Flux and Argo CD to what they deploy."""

@@ -1,0 +1,322 @@
+"""Collects rendered units, and follows the objects of Flux and Argo CD in them to further units."""
+
+from __future__ import annotations
+
+import os
+from collections.abc import Callable, Collection
+from contextlib import suppress
+from functools import partial
+from pathlib import Path
+from typing import Self
+
+from attrs import Factory, evolve, field
+
+from clusterproof.checker.repository.environments import Environments
+from clusterproof.checker.repository.gitops.application_sets import APPLICATION_SET, applications_of
+from clusterproof.checker.repository.gitops.argo import APPLICATION, Argo, sources_of
+from clusterproof.checker.repository.gitops.flux import HELM_RELEASE, KUSTOMIZATION, Flux, artifacts_of
+from clusterproof.checker.repository.gitops.understood import unknown_in_spec
+from clusterproof.checker.repository.helm.charts import CHART_FILE
+from clusterproof.checker.repository.kustomizations import Kustomizations, kustomization_in
+from clusterproof.checker.repository.units import (
+    CHART,
+    FILES,
+    UNREADABLE,
+    NotRenderedError,
+    Rendered,
+    Skipped,
+    Unit,
+)
+from clusterproof.checker.repository.variants import WORKLOADS, repeated_by, rewritten_by
+from clusterproof.checker.repository.workspace import Workspace
+from clusterproof.data_classes import define
+from clusterproof.models.kubernetes.api import Source
+from clusterproof.models.kubernetes.api.omissions import Reason
+from clusterproof.models.kubernetes.api.written import canonical, plain
+from clusterproof.models.kubernetes.manifests.resources import Resource
+from clusterproof.models.kubernetes.manifests.target_namespaces import target_namespaces
+
+DEPLOYERS = (KUSTOMIZATION, APPLICATION_SET, APPLICATION, HELM_RELEASE)
+"""The kinds that deploy other objects, by group and kind."""
+MAX_UNITS = 5_000
+"""The limit that stops a chart which keeps creating Applications of itself under new names."""
+
+_IDENTIFYING = {*WORKLOADS, "Service", "HelmRelease", "Application"}
+"""Units that describe an object of these kinds differently are variants of each other."""
+
+Key = tuple[str, str, str]
+"""Kind, namespace and name."""
+
+
+def is_deployer(resource: Resource) -> bool:
+    """Whether an object still has to deploy others. One from a cluster dump has done so already."""
+    return (resource.group, resource.kind) in DEPLOYERS and not resource.text("metadata", "uid")
+
+
+def is_read_with(unit: Unit, folders: Collection[Path]) -> bool:
+    """Whether reading some folders covers a unit. A kustomization does not cover a file that it omits."""
+    is_loose = unit.path is not None and unit.path.is_file() and not kustomization_in(unit.path.parent)
+    return (unit.path.parent if unit.path and is_loose else unit.path) in folders
+
+
+def rendered(unit: Unit, source: Source | None, render: Callable[[Rendered], None]) -> Rendered:
+    """Render a unit. If that fails, the result has no objects, and an omission that says why."""
+    found = Rendered(unit)
+    try:
+        render(found)
+    except (NotRenderedError, *UNREADABLE) as error:
+        failure = error if isinstance(error, NotRenderedError) else NotRenderedError(Reason.FAILED, str(error))
+        charts = {each for each in found.folders if (each / CHART_FILE).is_file()}  # not to be read with other values
+        return Rendered(
+            unit,
+            omitted=[failure.omission(unit, source)],
+            folders=charts,
+            files=found.files,
+            releases=found.releases,
+            namesakes=found.namesakes,
+            stand_ins=found.stand_ins,
+        )
+    has_definitions = any(each.traits.definitions for each in found.releases)  # helm does not print its crds/
+    if source is not None and not (found.resources or found.omitted or found.errors or has_definitions):
+        found.warnings.append(f"{source}: {unit.kind} {unit.name} renders to nothing.")
+    return found
+
+
+@define(eq=False)
+class UnitTree:
+    """The units that are deployed together."""
+
+    kustomizations: Kustomizations
+    environments: Environments
+    parents: dict[Rendered, Rendered | None] = Factory(dict)
+    """Each accepted unit, with the unit whose object deploys it; None for a top-level unit."""
+    skipped: dict[Unit, Skipped] = Factory(dict)
+    _objects: dict[Key, tuple[Resource, Rendered]] = field(init=False, factory=dict)
+    _pending: list[tuple[Resource, Rendered]] = field(init=False, factory=list)
+    _followed: dict[Key, Rendered] = field(init=False, factory=dict)
+
+    @classmethod
+    def of(cls, workspace: Workspace) -> Self:
+        """A tree without units."""
+        return cls(Kustomizations(workspace), Environments(workspace.folder))
+
+    def add(self, new: Rendered, parent: Rendered | None = None) -> None:
+        """Accept a unit, unless it is a variant of an earlier one. A chart with workloads replaces plain Services."""
+        is_product = new.unit.kind == CHART and any(each.kind in WORKLOADS for each in new.resources)
+        while is_product and (loose := self._variant_of(new)) and _has_only_services(loose):
+            self.skip(loose, Skipped.VARIANT)
+        other = self._variant_of(new)
+        if parent is None:
+            other = other or rewritten_by(new, self.parents) or repeated_by(new, self.parents)
+        if other is not None:
+            self._skip_variant(new, other)
+            if parent is not None and self._is_other_cluster(parent, new, other):
+                self.skip(parent, Skipped.VARIANT)
+        else:
+            self.accept(new, parent)
+
+    def accept(self, new: Rendered, parent: Rendered | None) -> None:
+        """Accept a unit, and remember its Flux and Argo CD objects."""
+        self.parents[new] = parent
+        for resource in new.resources:
+            self._objects.setdefault(_key(resource), (resource, new))
+            self._objects |= dict.fromkeys(artifacts_of(resource), (resource, new))
+            if is_deployer(resource) and not _is_patch(resource):
+                self._pending.append((resource, new))
+
+    def follow(self) -> None:
+        """Render what the Flux and Argo CD objects deploy, until no new unit appears."""
+        while self._pending:
+            deployer, parent = self._pending.pop(self._next())
+            if _key(deployer) in self._followed:
+                continue
+            unit = Unit(deployer.kind, deployer.name, self._folder(deployer), deployer.namespace)
+            if self._is_of_another_environment(deployer, unit, parent):
+                self.skipped[unit] = Skipped.ENVIRONMENT
+                continue
+            workspace = self.kustomizations.workspace
+            workspace.settings.progress(f"{unit.kind} {unit.name}")
+            workspace.opened.clear()
+            new = rendered(unit, deployer.source, partial(self._render, deployer))
+            new.declared_by, new.listed_as = deployer, parent.listed_as
+            new.files |= workspace.opened
+            destinations = target_namespaces(deployer, deployer.namespace)
+            new.omitted = [evolve(each, destinations=destinations) for each in new.omitted]
+            tops = [each for each, above in self.parents.items() if above is None]
+            for replaced in (each for each in tops if _is_replaced_by(each, new)):
+                self._remove(replaced)
+            self._followed[_key(deployer)] = new
+            self.add(new, parent if parent in self.parents else new)
+
+    def _render(self, deployer: Resource, into: Rendered) -> None:
+        if len(self.parents) > MAX_UNITS:
+            raise NotRenderedError(Reason.FAILED, f"there are more than {MAX_UNITS:,} units")
+        flux, argo = Flux(self.kustomizations, self._lookup), Argo(self.kustomizations)
+        if deployer.kind == APPLICATION_SET[1]:
+            into.resources += applications_of(argo, deployer)
+        elif deployer.kind == APPLICATION[1]:
+            argo.render(deployer, into)
+        elif deployer.kind == KUSTOMIZATION[1]:
+            flux.render_kustomization(deployer, into)
+        else:
+            flux.render_helm_release(deployer, into)
+        for each in (deployer, *flux.sources(deployer)):
+            into.omitted += unknown_in_spec(into.unit, each)
+
+    def _next(self) -> int:
+        """The index of the next deployer. One that renders a known unit again goes first; HelmReleases go last.
+
+        HelmReleases may need values that other units deploy. The first variant wins, so the wanted folder leads.
+        """
+        flux = Flux(self.kustomizations, self._lookup)
+        tops = [each.unit.path for each, above in self.parents.items() if above is None and each.unit.path]
+        wanted = self.kustomizations.workspace.settings.environment
+        waiting: list[tuple[bool, bool, bool, int]] = []
+        for number, (deployer, _) in enumerate(self._pending):
+            is_release = deployer.kind == HELM_RELEASE[1]
+            folder = self._folder(deployer) if tops and not is_release else None
+            renders_again = folder is not None and any(each.is_relative_to(folder) for each in tops)
+            if renders_again and _key(deployer) not in self._followed and flux.is_ready(deployer):
+                return number
+            is_wanted = bool(wanted) and f"/{Path(wanted).as_posix()}/" in f"/{Path(deployer.file).as_posix()}"
+            waiting.append((is_release, not flux.is_ready(deployer), not is_wanted, number))
+        return min(waiting)[-1]
+
+    def _folder(self, deployer: Resource) -> Path | None:
+        """The user's folder that a Kustomization or Application renders."""
+        workspace = self.kustomizations.workspace
+        with suppress(NotRenderedError, *UNREADABLE), workspace.offline():
+            if deployer.kind == KUSTOMIZATION[1]:
+                return Flux(self.kustomizations, self._lookup).folder(deployer)
+            for source in sources_of(deployer) if deployer.kind == APPLICATION[1] else ():
+                if source.text("path"):
+                    return Argo(self.kustomizations).folder(source)
+        return None
+
+    def _is_of_another_environment(self, deployer: Resource, unit: Unit, parent: Rendered) -> bool:
+        """Whether to skip a deployer. It inherits its top unit's environment; a shared unit may deploy several."""
+        top = self.top(parent).unit.path
+        if top is not None and (self.environments.name_of(top) or self.environments.chosen_in(top)):
+            return False
+        if unit.path is not None and self.environments.excludes(unit.path):
+            return True
+        return self._has_other_values(deployer) and (
+            self.environments.has_requested_environment or self._has_chosen_values()
+        )
+
+    def _has_other_values(self, application: Resource) -> bool:
+        files = (each.text() for source in sources_of(application) for each in source.items("helm", "valueFiles"))
+        return any(map(self.environments.excludes_values, files))
+
+    def _has_chosen_values(self) -> bool:
+        """Whether any Helm Application is in the chosen environment. If none is, the others are all there is."""
+        for each, _ in self._objects.values():
+            if each.kind == APPLICATION[1] and not self._has_other_values(each):
+                folder = self._folder(each)
+                if any(one.keys("helm") for one in sources_of(each)) or (folder and (folder / CHART_FILE).is_file()):
+                    return True
+        return False
+
+    def top(self, unit: Rendered) -> Rendered:
+        """The unit at the top of those that deploy this one."""
+        while (above := self.parents.get(unit)) not in (None, unit):
+            assert above is not None
+            unit = above
+        return unit
+
+    def values_files(self) -> set[str]:
+        """The values files that Applications name, as the user would type them, even if their chart is missing."""
+        workspace, found = self.kustomizations.workspace, set[str]()
+        for source in (one for each, _ in self._objects.values() if is_deployer(each) for one in sources_of(each)):
+            for text in (each.text() for each in source.items("helm", "valueFiles")):
+                path = text.partition("/")[2] if text.startswith(("$", "/")) else Path(source.text("path"), text)
+                found.add(workspace.shown(Path(os.path.normpath(workspace.root / path))))
+        return found
+
+    def _lookup(self, kind: str, namespace: str, name: str) -> Resource | None:
+        found = self._objects.get((kind, namespace, name)) or self._objects.get((kind, "", name))
+        return found[0] if found else None
+
+    def skip(self, old: Rendered, why: Skipped) -> None:
+        """Take a unit back if it was accepted, and record why it is not read."""
+        if old in self.parents:
+            self._remove(old)
+        self.skipped[old.unit] = why
+
+    def follow_again(self, top: Rendered) -> None:
+        """Render anew what a top-level unit deploys, because its objects have changed."""
+        if any(map(is_deployer, top.resources)):
+            self._remove(top)
+            self.accept(top, None)
+            self.follow()
+
+    def _remove(self, old: Rendered) -> None:
+        """Forget a unit, and all that it deploys."""
+        del self.parents[old]
+        self._pending = [each for each in self._pending if each[1] is not old]
+        self._followed = {key: each for key, each in self._followed.items() if each is not old}
+        self._objects = {key: each for key, each in self._objects.items() if each[1] is not old}
+        for child in [each for each, above in self.parents.items() if above is old]:
+            self._remove(child)
+
+    def _variant_of(self, new: Rendered) -> Rendered | None:
+        """The earlier unit that describes an object differently, or that has every workload of a single file."""
+        workloads = [_key(each) for each in new.resources if each.kind in WORKLOADS]
+        is_file = new.unit.path is not None and new.unit.path.is_file()
+        if is_file and workloads and all(each in self._objects for each in workloads):
+            return self._objects[workloads[0]][1]
+        for resource in new.resources:
+            known, other = self._objects.get(_key(resource), (None, None))
+            if known is not None and resource.kind in _IDENTIFYING and _content(known) != _content(resource):
+                return other
+        return None
+
+    def _is_other_cluster(self, parent: Rendered, new: Rendered, other: Rendered) -> bool:
+        """Whether Applications in sibling folders make the same objects of one source, as two clusters would."""
+        rival = self.parents.get(other)
+        mine, theirs = parent.unit.path, rival and rival.unit.path
+        if not (mine and theirs and new.unit.path and parent.unit.kind == APPLICATION[1]):
+            return False
+        return mine != theirs and mine.parent == theirs.parent and new.unit.path == other.unit.path
+
+    def _skip_variant(self, new: Rendered, other: Rendered) -> None:
+        """Skip a variant. For plain files, also skip the whole folder in which the two paths diverge."""
+        self.skipped[new.unit] = Skipped.VARIANT
+        mine, theirs = new.unit.path, other.unit.path
+        if mine is None or theirs is None or {new.unit.kind, other.unit.kind} != {FILES}:
+            return
+        above = Path(os.path.commonpath([mine, theirs]))
+        if above not in (mine, theirs):
+            self.environments.exclude(above / mine.relative_to(above).parts[0])
+            for each in [each for each in self.parents if each.unit.kind == FILES]:
+                if each.unit.path and self.environments.excludes(each.unit.path):
+                    self.skip(each, Skipped.VARIANT)
+
+
+def _is_replaced_by(top: Rendered, new: Rendered) -> bool:
+    """Whether Flux or Argo CD render a top-level unit again.
+
+    A stand-in is only a guess. It does not replace a release that the user has declared with another name and values.
+    """
+    if not (new.resources and is_read_with(top.unit, new.folders)):
+        return False
+    if top.unit.path not in new.namesakes or top.has_default_values or top.listed_as is None:
+        return True
+    return any(own.name[1] == other.name[1] for own in top.releases for other in new.releases)
+
+
+def _has_only_services(unit: Rendered) -> bool:
+    return unit.unit.kind == FILES and all(each.kind == "Service" for each in unit.resources)
+
+
+def _is_patch(deployer: Resource) -> bool:
+    """A Kustomization without a source is only a patch for another one."""
+    return deployer.kind == KUSTOMIZATION[1] and {"sourceRef", "path"}.isdisjoint(deployer.keys("spec"))
+
+
+def _key(resource: Resource) -> Key:
+    return resource.kind, resource.namespace, resource.name
+
+
+def _content(resource: Resource) -> str:
+    return canonical(plain(resource.node))

@@ -1,0 +1,1 @@
+"""Renders Helm charts, and finds the template line of each object."""

@@ -1,0 +1,97 @@
+"""What one run has downloaded, rendered and parsed, so that further versions and environments need not repeat it.
+
+Results are looked up by the content of their inputs. Rendered text may contain Secrets, so it stays in memory.
+"""
+
+from __future__ import annotations
+
+import hashlib
+import os
+import shutil
+import tempfile
+from collections.abc import Callable, Generator, Hashable, Iterable
+from contextlib import ExitStack, contextmanager
+from pathlib import Path
+from typing import Any, TypeVar
+
+from attrs import Factory
+
+from clusterproof.checker.repository.units import NotRenderedError
+from clusterproof.checker.signals import interrupted_by_signals
+from clusterproof.data_classes import define
+from clusterproof.paths import relative_path
+
+T = TypeVar("T")
+
+
+@define(eq=False)
+class Memo:
+    """The results that are shared inside the outermost `in_use` block."""
+
+    roots: set[Path] = Factory(set)
+    """The repositories that were read."""
+    folder: Path | None = None
+    """The scratch folder for downloads, once there is one."""
+    _results: dict[Hashable, Any] = Factory(dict)
+    _at_end: ExitStack | None = None
+
+    def __reduce__(self) -> tuple[type[Memo], tuple[set[Path]]]:
+        """Other processes only search, and cannot end the block of this one."""
+        return Memo, (self.roots,)
+
+    @contextmanager
+    def in_use(self) -> Generator[None]:
+        """Keep results and downloads at least until the end of the block."""
+        if self._at_end is not None:
+            yield
+            return
+        try:
+            with ExitStack() as self._at_end:
+                yield
+        finally:
+            self._at_end = None
+            self.folder = None
+            self._results.clear()
+
+    def once(self, key: Hashable, compute: Callable[[], T]) -> T:
+        """The result of the first successful call with this key."""
+        if key not in self._results:
+            self._results[key] = compute()
+        result: T = self._results[key]
+        return result
+
+    def forget(self, keys: Iterable[Hashable]) -> None:
+        """Let `once` compute these results again."""
+        for key in keys:
+            self._results.pop(key, None)
+
+    def download(self, key: Hashable, fetch: Callable[[Path], T]) -> T:
+        """Call a function once, with an empty folder. Raises its NotRenderedError each time, without asking again."""
+
+        def attempt() -> T | NotRenderedError:
+            try:
+                return fetch(self._new_folder())
+            except NotRenderedError as error:
+                return error
+
+        found = self.once(key, attempt)
+        if isinstance(found, NotRenderedError):
+            raise NotRenderedError(found.reason, found.detail)
+        return found
+
+    def _new_folder(self) -> Path:
+        assert self._at_end is not None, "downloads need an in_use block"
+        if self.folder is None:
+            self._at_end.enter_context(interrupted_by_signals())
+            self.folder = Path(tempfile.mkdtemp(prefix="clusterproof-")).resolve()
+            self._at_end.callback(shutil.rmtree, self.folder, ignore_errors=True)
+        return Path(tempfile.mkdtemp(dir=self.folder))
+
+
+def digest_of(words: Iterable[str], folder: Path, base: Path) -> str:
+    """A checksum of all that a renderer gets: its arguments, and the files in its folder, named relative to base."""
+    files: list[tuple[str, bytes]] = []
+    for parent, _, names in os.walk(folder):
+        relative = relative_path(parent, base)
+        files += ((f"{relative}/{name}", hashlib.sha256(Path(parent, name).read_bytes()).digest()) for name in names)
+    return hashlib.sha256(repr(([*words], sorted(files))).encode()).hexdigest()

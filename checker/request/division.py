@@ -1,0 +1,136 @@
+"""Divides a check: by properties, or into parts for several machines."""
+
+from __future__ import annotations
+
+from collections.abc import Callable, Collection, Iterable, Sequence
+from functools import partial
+
+import attrs
+
+from clusterproof.checker.check.selection import instances_of, out_of_scope, selected
+from clusterproof.checker.request.subject import Group, Part, Preparation, Subject
+from clusterproof.checker.search.shared.monitor import NO_DEADLOCK
+from clusterproof.runtime.compiled import Compiled
+
+Prepare = Callable[[Preparation], Subject]
+
+
+def with_only_properties(subject: Subject, names: Iterable[str]) -> Subject:
+    """The subject with only these properties. None of them counts as named, unless the user names it."""
+    wanted = set(names)
+    properties = [prop for prop in subject.system.properties if prop.name in wanted | {subject.independence_property}]
+    system = attrs.evolve(
+        subject.system,
+        properties=properties,
+        deadlock=subject.system.deadlock if NO_DEADLOCK.name in wanted else "allowed",
+    )
+    return attrs.evolve(
+        subject,
+        system=system,
+        named=tuple(name for name in subject.named if name in wanted),
+        groups=tuple(_group_with_only(group, wanted) for group in subject.groups),
+        prepare_together=subject.prepare_together and partial(_prepared, subject.prepare_together, wanted),
+    )
+
+
+def divided(subject: Subject, part: Part) -> Subject:
+    """The subject of one part. All parts together check everything, and the division depends on the subject only.
+
+    Groups of objects are independent, so each belongs to one part. If there are more parts than groups, the properties
+    are divided, too. Then several parts begin with the same search, but no machine is without work.
+    """
+    in_scope, others = _properties(subject)
+    by_property = subject.system.recomputes or subject.system.sliced
+    by_property = by_property if subject.request.sliced is None else subject.request.sliced
+    groups: Sequence[Group | None] = subject.groups or [None]
+    pieces = max(min(part.count // len(groups), len(in_scope)), 1) if by_property else 1
+    searches = [(group, [*in_scope, *others][piece::pieces]) for group in groups for piece in range(pieces)]
+    numbers, part = share_of_part(part, [0 if group is None else group.size for group, _ in searches], in_scope)
+    own = [searches[number] for number in numbers]
+    if own and pieces > 1:
+        subject = with_only_properties(subject, own[0][1])  # there are at least as many parts as searches
+    kept = {group.request.group for group, _ in own if group is not None}
+    facts = (("part", part.description), *subject.facts)
+    return attrs.evolve(_with_only_groups(subject, kept), part=part, facts=facts)
+
+
+def share_of_part(part: Part, sizes: Sequence[int], properties: Iterable[str]) -> tuple[list[int], Part]:
+    """The numbers of those searches of these sizes that a part runs, and the part with its description."""
+    shares = _assign(sizes, part.count)
+    own = shares[part.number - 1] if part.number <= len(shares) else []
+    return own, attrs.evolve(
+        part,
+        description=_describe(part, len(own), len(sizes)),
+        elsewhere=frozenset(properties) if len(own) < len(sizes) else frozenset(),
+        is_idle=not own,
+    )
+
+
+def with_only_groups_of(subject: Subject, workload: str) -> Subject:
+    """The subject with only the groups that contain a workload."""
+    return _with_only_groups(subject, {each.request.group for each in subject.groups if workload in each.request.group})
+
+
+def with_only_changed_groups(subject: Subject, before: Sequence[Group], changed: Collection[str]) -> Subject:
+    """The part of a subject whose groups are new or have a changed object; all of it if they may notice each other."""
+    old, new = ({each.request.group for each in groups} for groups in (before, subject.groups))
+    kept = {objects for objects in new if objects not in old or any(name in changed for name in objects)}
+    if subject.shares_timers or subject.is_crowded or not kept or kept == new:
+        return subject
+    part = Part(number=1, count=1, elsewhere=frozenset(each.name for each in subject.system.properties))
+    return attrs.evolve(_with_only_groups(subject, kept), part=part)
+
+
+def _with_only_groups(subject: Subject, kept: Collection[tuple[str, ...]]) -> Subject:
+    """The other groups only verify that they leave these alone."""
+    own_groups = [group for group in subject.groups if group.request.group in kept]
+    independence_checks = [
+        attrs.evolve(group, prepare=partial(_prepared, group.prepare_independence, ()))
+        for group in subject.groups
+        if group.request.group not in kept and group.prepare_independence is not None
+    ]
+    return attrs.evolve(subject, groups=(*own_groups, *independence_checks))
+
+
+def _group_with_only(group: Group, names: Iterable[str]) -> Group:
+    return attrs.evolve(group, prepare=partial(_prepared, group.prepare, names))
+
+
+def _prepared(prepare: Prepare, names: Iterable[str], preparation: Preparation) -> Subject:
+    return with_only_properties(prepare(preparation), names)
+
+
+def _properties(subject: Subject) -> tuple[list[str], list[str]]:
+    """The names of the properties that say something about the subject, and the names of the others."""
+    compiled = Compiled(subject.system)
+    wanted = selected(subject.system, subject.named or None)
+    inside = {
+        instance.prop.name for instance in instances_of(compiled, wanted) if out_of_scope(compiled, instance) is None
+    }
+    names = dict.fromkeys(prop.name for prop in wanted)
+    return [name for name in names if name in inside], [name for name in names if name not in inside]
+
+
+def _assign(sizes: Sequence[int], count: int) -> list[list[int]]:
+    """Assign the searches to parts: the largest first, each to the part with the least work so far (LPT scheduling).
+
+    With each object, a search takes about twice as long. Parts without work are left out.
+    """
+    shares: list[list[int]] = [[] for _ in range(min(count, len(sizes)))]
+    work = [0] * len(shares)
+    for number in sorted(range(len(sizes)), key=lambda number: -sizes[number]):
+        least = work.index(min(work))
+        shares[least].append(number)
+        work[least] += 1 << sizes[number]
+    return [sorted(share) for share in shares]
+
+
+def _describe(part: Part, own: int, searches: int) -> str:
+    """Describe the searches of a part, and those that it leaves to the others."""
+    number = f"{part.number} of {part.count}"
+    if own == searches:
+        return f"{number}, with the whole check" + (", which cannot be divided" if part.count > 1 else "")
+    if own:
+        return f"{number}, with {own} of {searches} searches; the other parts do the rest"
+    rest = "part 1 does the whole check, which cannot be divided" if searches == 1 else f"there are {searches} searches"
+    return f"{number}, with nothing to do: {rest}"

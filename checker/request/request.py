@@ -1,0 +1,500 @@
+"""The request of a user, from the command line or a check file.
+
+A request is plain data. Every trace contains it, so that `replay` can build the same system again.
+"""
+
+from __future__ import annotations
+
+import math
+from collections.abc import Callable, Collection, Iterable, Mapping
+from typing import TYPE_CHECKING, Any, Literal
+
+import attrs
+from attrs import Factory, field
+
+from clusterproof.checker.render.itf_reading import Reader, TraceFileError
+from clusterproof.checker.request.bound_keys import BOUNDS
+from clusterproof.checker.request.errors import UsageError, unknown
+from clusterproof.checker.request.named_sources import NamedSources
+from clusterproof.checker.request.programs import KUSTOMIZE
+from clusterproof.checker.request.release import MODEL, MODELS, NEWEST, Release, release_of_trace
+from clusterproof.checker.search.shared.memory import parse_bytes
+from clusterproof.claims import Property
+from clusterproof.components import unbounded
+from clusterproof.data_classes import frozen
+from clusterproof.system import Bounds
+from clusterproof.wording import dashed
+
+if TYPE_CHECKING:
+    from clusterproof.checker.repository.deployed import Deployed
+    from clusterproof.checker.repository.sources import Declaration
+    from clusterproof.checker.repository.workspace import Settings
+    from clusterproof.models.kubernetes.api.storage import VolumeKind
+
+Budget = int | Literal["unbounded"]
+
+DEFAULT_SECONDS = 600.0
+MORE_SECONDS = 60.0
+NO_BOUNDS = Bounds()
+DRAIN = "--drain"
+"""The option that drains a node, which is also the place of the action in messages."""
+RECOVERY, UPGRADES, STORAGE_CLASSES = "recovery", "upgrades", "storage_classes"
+"""The settings with which an event becomes an ordinary request, and so the request of a trace."""
+AUTOSCALED, SPARE_WORKERS = "autoscaled", "spare_workers"
+"""The settings for the size of autoscaled workloads under events, and for the spares of the assumed cluster."""
+OWN_NODES = "own_nodes"
+"""The setting that is off if a group runs on the nodes that are assumed for the whole cluster."""
+UNREACHABLE_QUOTAS = "unreachable_quotas"
+"""The setting that is off if the model lacks the ResourceQuotas that no single event can reach."""
+DELAYING_QUOTAS = "delaying_quotas"
+"""The same for those that only delay new pods. It is sound only with delays, so no user and no trace can name it."""
+ROOM, SHARED, OWN = "room", "shared", "own"
+"""The setting that says whether a group shares described nodes with all other pods, or has them for itself."""
+PLACEMENT, DUMP, USUAL = "placement", "dump", "usual"
+"""The setting with the nodes of all pods when a run begins, and its word for those of a dump: see `placement.py`."""
+NEW_NODES = "new_nodes"
+"""The setting with the described nodes of which a group alone gets a copy."""
+DUMPED_NODES = "dumped_nodes"
+"""The setting that is off if the Nodes of a dump or of `--live` give way to assumed ones."""
+ALL_EVENTS = "all"
+
+
+@frozen(kw_only=True)
+class FaultChoice:
+    """How often a fault may happen, and whether it is repaired."""
+
+    budget: Budget = 1
+    heals: bool = True
+
+    @property
+    def in_language(self) -> Any:
+        """The budget as a system takes it."""
+        return unbounded if self.budget == "unbounded" else self.budget
+
+
+@frozen(kw_only=True)
+class ActionChoice:
+    """An action of the user, as in `actions:` of a check file."""
+
+    action: str
+    """One of COMMANDS in models/kubernetes/components/user_commands.py."""
+    object_name: str
+    """Its object, such as "deployment/web" or a node."""
+    sizes: tuple[int, ...] = ()
+    """Numbers of pods, or millicores of CPU."""
+    to_revision: int = 0
+    """0 means the previous revision."""
+    cascade: str = ""
+    """Empty for kubectl's default."""
+    only_if_down: bool = False
+    """Whether it may happen only while the machine of the node is down."""
+    budget: int = 1
+    place: str = ""
+    """Where it was requested, for messages."""
+
+
+@frozen(kw_only=True)
+class DrillChoice:
+    """The settings of a drill, as the user wrote them."""
+
+    events: tuple[str, ...] = ()
+    """The events to run; empty for the default ones."""
+    has_all_events: bool = False
+    """Whether the user asks for the default events, even if a check file names others."""
+    accept: tuple[str, ...] = ()
+    """Accepted outages, such as "worker-lost<=60s"."""
+    once: tuple[str, ...] = ()
+    """Workloads that may run only once."""
+    twice: tuple[str, ...] = ()
+    """Workloads that may get a second pod."""
+    kinds: tuple[str, ...] = ()
+    """Files that say what operators make of further kinds."""
+    storage_classes: Mapping[str, VolumeKind] = attrs.Factory(dict)
+    """The kinds of volumes that StorageClasses make, by name."""
+    fail_on: str = ""
+    """`breakage` or `outages`; empty for the default, which is `outages`."""
+    seed: int | None = None
+    placements: int | None = None
+    """How many placements are drawn at random; None for the default."""
+    healthy: bool = False
+    """Whether to drill a dump as if all its pods and nodes were healthy."""
+    now: str = ""
+    """The date to assume; empty for the present one."""
+    node: tuple[str, ...] = ()
+    """The only nodes that events affect; empty for all."""
+    only_drains: bool = False
+    """Whether the only question is if these nodes can be drained."""
+    zone: str = ""
+
+
+@frozen(kw_only=True)
+class DeclaredNeed:
+    """An entry under `needs` in a check file, as the user wrote it."""
+
+    workload: str
+    service: str
+    purposes: str
+    """Such as `requests, start`, or `nothing`."""
+    file: str
+    line: int
+
+
+@frozen(kw_only=True)
+class Request:
+    """A check or a drill, as the user asked for it."""
+
+    target: str = ""
+    check_file: str = ""
+    """A check file that still has to be read."""
+    manifests: tuple[str, ...] = ()
+    group: tuple[str, ...] = ()
+    """The only objects of the manifests to use; empty for all."""
+    namespace: str = ""
+    """The only namespace to use; empty for all."""
+    nodes: str = ""
+    """The file with the nodes, from kubectl."""
+    texts: Mapping[str, str] = Factory(dict)
+    """Manifests and nodes that are not in files, by name."""
+    sources: NamedSources = Factory(NamedSources)
+    """How to get `rendered` again."""
+    rendered: Mapping[str, Deployed] = field(factory=dict, eq=False, repr=False)
+    """The rendered folders among the manifests. Unlike `texts`, they keep files and lines."""
+    rendering: Settings | None = field(default=None, eq=False, repr=False)
+    """The options of the command line for rendering. Without them, `manifests` start no program."""
+    declarations: tuple[Declaration, ...] = field(default=(), eq=False, repr=False)
+    """The sources that check files declare. Once they are rendered, each file is among `manifests`."""
+    is_rendered: bool = field(default=False, eq=False, repr=False)
+    secret_values: set[str] = field(factory=set, eq=False, repr=False)
+    """The values to mask in `texts`. Reading the manifests adds them, also for all copies of this request."""
+    cluster: str = ""
+    """The configuration of a kind cluster."""
+    events: tuple[str, ...] = ()
+    """The events that `check`, `explore` and tests try, each alone. A drill has its own."""
+    faults: Mapping[str, FaultChoice] = Factory(dict)
+    actions: tuple[ActionChoice, ...] = ()
+    settings: Mapping[str, str] = Factory(dict)
+    properties: tuple[str, ...] = ()
+    own_properties: tuple[Property[Any], ...] = field(default=(), eq=False, repr=False)
+    """The properties that a test has written. `properties` has their names."""
+    bounds: Mapping[str, float | None] = Factory(dict)
+    """Only the bounds that were given."""
+    engine: str = "auto"
+    sliced: bool | None = None
+    symmetry: bool | None = None
+    reductions: bool = True
+    """False turns every reduction off, also those of the initial states."""
+    allow_undetermined: bool = False
+    simulates_large_searches: bool = False
+    """Whether the search of an event may end at an allowance of states, and leave its cells to the simulations."""
+    accept: tuple[str, ...] = ()
+    """The accepted findings, such as "worker-lost<=60s"."""
+    drill: DrillChoice | None = None
+    """The settings of a drill; None if there are none."""
+    overlaps: bool = False
+    """Whether `explore` and pytest look for outages that need two events."""
+    needs: tuple[DeclaredNeed, ...] = ()
+    stored_by: Release = NEWEST
+    """The release that has written the trace or the pinned test from which it comes. Ask `release` for the rules."""
+    places: Mapping[str, str] = Factory(dict)
+    """Where a check file has each key, for messages: {"faults.crash-node": "check.yaml:4: faults.crash-node"}."""
+
+    def place(self, *path: str) -> str:
+        """The place in the check file; empty if it comes from the command line."""
+        return self.places.get(".".join(path), "")
+
+    def place_of_setting(self, key: str) -> str:
+        """Where a setting was given: its place in the check file, or its option."""
+        return self.place("scope", key) or f"--set {key}={self.settings.get(key)}"
+
+    def choice(self, key: str, *known: str) -> Any:
+        """A setting with a fixed list of values, the first of which is the default. Raises UsageError."""
+        value = self.settings.get(key, known[0])
+        if value not in known:
+            raise unknown("value", value, known, self.place_of_setting(key))
+        return value
+
+    def is_on(self, key: str, *, default: bool = False) -> bool:
+        """A setting that is `on` or `off`, which YAML reads as booleans. Raises UsageError."""
+        if self.settings.get(key) in ("true", "false"):
+            return self.settings[key] == "true"
+        return self.choice(key, "on", "off") == "on" if key in self.settings else default
+
+    @property
+    def release(self) -> Release:
+        """The release by whose rules its cluster is read and built. Raises UsageError."""
+        return min(self.stored_by, MODELS[self.choice(MODEL, *MODELS)])
+
+    @property
+    def rendered_by(self) -> Release:
+        """The release by whose rules its sources are guessed and rendered."""
+        return self.release if MODEL in self.settings else self.stored_by
+
+    @property
+    def dumps_read_by(self) -> Release:
+        """The release by whose rules a dump is read. Releases 0.6 and 0.7 changed that only for checks of events."""
+        if self.rendered_by >= Release.V0_8:
+            return self.rendered_by
+        return self.release if self.is_on(RECOVERY) else min(self.release, Release.V0_5)
+
+    @property
+    def names_a_question(self) -> bool:
+        """Whether the user has said what to try or what must hold."""
+        return bool(self.events or self.faults or self.actions or self.properties)
+
+    @property
+    def ranges(self) -> list[str]:
+        """The settings whose value is a range, such as 2..4."""
+        return [key for key, text in self.settings.items() if ".." in text]
+
+    @property
+    def more_seconds(self) -> float:
+        """How long a system or a group is checked after its first refutation: a minute, unless a time was given."""
+        return math.inf if "seconds" in self.bounds else MORE_SECONDS
+
+    def all_bounds(self, own: Bounds = NO_BOUNDS) -> Bounds:
+        """The bounds: the given ones, else those of the system, else ten minutes."""
+        states, depth, memory = (
+            self.bounds.get(name, bound)
+            for name, bound in (("states", own.states), ("depth", own.depth), ("memory", own.memory_bytes))
+        )
+        return Bounds(
+            states=None if states is None else int(states),
+            seconds=self.bounds.get("seconds", DEFAULT_SECONDS if own.seconds is None else own.seconds),
+            depth=None if depth is None else int(depth),
+            memory_bytes=None if memory is None else int(memory),
+        )
+
+    def to_json(self) -> dict[str, Any]:
+        """The request as JSON, without the places and the drill. Its check file must have been read before."""
+        data = attrs.asdict(self, filter=lambda each, _: bool(each.eq))  # without what is only for rendering
+        del data["places"], data["check_file"], data["accept"], data["drill"]
+        del data["overlaps"], data["events"], data["stored_by"], data["simulates_large_searches"]
+        data["release"] = self.stored_by.name
+        if not self.needs:
+            del data["needs"]
+        if self.drill is not None and self.drill.kinds:
+            data["sources"]["kinds"] = self.drill.kinds
+        elif self.sources == NamedSources():
+            del data["sources"]
+        if self.texts:
+            from clusterproof.checker.repository.isolation.masked_texts import masked_texts
+            from clusterproof.models.kubernetes.manifests.secret_values import SecretValues
+
+            known = [SecretValues(self.secret_values), *(each.secrets for each in self.rendered.values())]
+            data["texts"] = masked_texts(self.texts, known)
+        return data
+
+    @classmethod
+    def from_json(cls, data: Any) -> Request:
+        """Read the output of `to_json`. Raises TraceFileError for anything else."""
+        top = Reader(data, "'request'")
+        faults, settings, bounds = top.inner("faults"), top.inner("settings"), top.inner("bounds")
+        texts = Reader({}, "") if top.get("texts") is None else top.inner("texts")
+        return cls(
+            target=top.text("target"),
+            manifests=top.texts("manifests"),
+            group=() if top.get("group") is None else top.texts("group"),
+            namespace="" if top.get("namespace") is None else top.text("namespace"),
+            nodes="" if top.get("nodes") is None else top.text("nodes"),
+            texts={name: texts.text(name) for name in texts},
+            sources=NamedSources() if top.get("sources") is None else NamedSources.from_json(top.inner("sources")),
+            cluster=top.text("cluster"),
+            faults={name: _fault_from_json(faults.inner(name)) for name in faults},
+            actions=tuple(map(_action_from_json, top.inners("actions"))),
+            settings={key: settings.text(key) for key in settings},
+            properties=top.texts("properties"),
+            bounds={name: _bound_from_json(name, bounds) for name in bounds},
+            engine=top.text("engine"),
+            sliced=None if top.get("sliced") is None else top.flag("sliced"),
+            symmetry=None if top.get("symmetry") is None else top.flag("symmetry"),
+            reductions=top.get("reductions") is None or top.flag("reductions"),
+            allow_undetermined=top.flag("allow_undetermined"),
+            needs=() if top.get("needs") is None else tuple(each.record(DeclaredNeed) for each in top.inners("needs")),
+            stored_by=release_of_trace(top),
+        )
+
+
+def _fault_from_json(item: Reader) -> FaultChoice:
+    budget: Budget = "unbounded" if item.get("budget") == "unbounded" else item.count("budget")
+    return item.record(FaultChoice, ["heals"], budget=budget)
+
+
+def _action_from_json(item: Reader) -> ActionChoice:
+    """Read an action. Parameters that are newer than the trace get their defaults."""
+    from clusterproof.models.kubernetes.components.user_commands import COMMANDS
+
+    name = item.text("action")
+    if name not in COMMANDS:
+        raise TraceFileError(f"{item.place}: {name!r} is not an action; write one of {', '.join(COMMANDS)}")
+    return item.record(ActionChoice, attrs.fields_dict(ActionChoice).keys() - {"object_name"})
+
+
+def _bound_from_json(name: str, bounds: Reader) -> float | None:
+    if name not in BOUNDS:
+        raise TraceFileError(f"{bounds.place}: {name!r} is not a bound; write one of {', '.join(BOUNDS)}")
+    value = bounds.get(name)
+    return None if value is None else bound_value(name, str(value).removesuffix(".0"), f"{bounds.place}, {name!r}")
+
+
+def merged(first: Request, over: Request) -> Request:
+    """Merge the request of a check file with another one, which wins, as the command line does."""
+    return attrs.evolve(
+        over,
+        target=over.target or first.target,
+        manifests=(*first.manifests, *over.manifests),
+        namespace=over.namespace or first.namespace,
+        declarations=(*first.declarations, *over.declarations),
+        nodes=over.nodes or ("" if over.cluster else first.nodes),
+        cluster=over.cluster or ("" if over.nodes else first.cluster),
+        events=over.events or first.events,
+        faults={**first.faults, **over.faults},
+        actions=(*first.actions, *over.actions),
+        settings={**first.settings, **over.settings},
+        properties=over.properties or first.properties,
+        bounds={**first.bounds, **over.bounds},
+        reductions=first.reductions and over.reductions,
+        allow_undetermined=first.allow_undetermined or over.allow_undetermined,
+        simulates_large_searches=first.simulates_large_searches or over.simulates_large_searches,
+        accept=(*first.accept, *over.accept),
+        needs=(*first.needs, *over.needs),
+        overlaps=first.overlaps or over.overlaps,
+        drill=_merged_drills(first.drill, over.drill),
+        places={name: place for name, place in first.places.items() if not _is_overridden(name, over)}
+        | {**over.places},
+    )
+
+
+def _merged_drills(first: DrillChoice | None, over: DrillChoice | None) -> DrillChoice | None:
+    """The events of the second choice, if it has any, and the accepted outages of both."""
+    if first is None or over is None:
+        return first or over
+    return attrs.evolve(
+        over,
+        events=() if over.has_all_events else over.events or first.events,
+        accept=(*first.accept, *over.accept),
+        once=(*first.once, *over.once),
+        twice=(*first.twice, *over.twice),
+        kinds=(*first.kinds, *over.kinds),
+        storage_classes={**first.storage_classes, **over.storage_classes},
+        fail_on=over.fail_on or first.fail_on,
+    )
+
+
+def _is_overridden(name: str, over: Request) -> bool:
+    section, _, key = name.partition(".")
+    given = {"faults": over.faults, "scope": over.settings, "properties": over.properties, "target": over.target}
+    inside = {**given, "events": over.events}.get(section, ())
+    return bool(inside) if section in ("events", "properties", "target") else key in inside
+
+
+def paths_in(request: Request) -> list[str]:
+    """Every path to a manifest, to values or to a description of the nodes."""
+    later = (choice.object_name for choice in request.actions if choice.action == "apply")
+    paths = (
+        *request.manifests,
+        request.nodes,
+        request.cluster,
+        *later,
+        *request.sources.values,
+        *request.sources.kinds,
+    )
+    return [path.removeprefix(KUSTOMIZE) for path in paths if path and path not in request.texts]
+
+
+def with_paths(request: Request, path: Callable[[str], str]) -> Request:
+    """The request with these paths replaced."""
+
+    def replaced(text: str) -> str:
+        if not text or text in request.texts:
+            return text
+        return KUSTOMIZE + path(text.removeprefix(KUSTOMIZE)) if text.startswith(KUSTOMIZE) else path(text)
+
+    return attrs.evolve(
+        request,
+        manifests=tuple(map(replaced, request.manifests)),
+        sources=request.sources.with_paths(replaced),
+        nodes=replaced(request.nodes),
+        cluster=replaced(request.cluster),
+        drill=request.drill and attrs.evolve(request.drill, kinds=tuple(map(replaced, request.drill.kinds))),
+        actions=tuple(
+            attrs.evolve(each, object_name=replaced(each.object_name)) if each.action == "apply" else each
+            for each in request.actions
+        ),
+    )
+
+
+# ---------------------------------------------------------------- parsing options
+
+
+def parse_faults(words: Iterable[str]) -> dict[str, FaultChoice]:
+    """`NAME=N`, `NAME=unbounded`, or `NAME` for once."""
+    found = {}
+    for word in words:
+        name, equals, number = word.partition("=")
+        found[dashed(name)] = FaultChoice(budget=parse_budget(number if equals else "1", f"--fault {word}"))
+    return found
+
+
+def times(budget: Any) -> str:
+    """How often something may happen.
+
+    >>> times(1), times(3), times(unbounded)
+    ('once', '3 times', 'any number of times')
+    """
+    if budget is unbounded:
+        return "any number of times"
+    return "once" if budget == 1 else f"{budget} times"
+
+
+def parse_budget(text: str, place: str) -> Budget:
+    """A number of times, or `unbounded`."""
+    if text == "unbounded":
+        return "unbounded"
+    if not is_number(text):
+        raise UsageError.at(place, f"{text!r} is not a number of times; write 0, 1, 2... or unbounded")
+    return int(text)
+
+
+def is_number(text: str) -> bool:
+    """Whether a word is a whole number from 0 with at most nine digits."""
+    return text.isascii() and text.isdecimal() and len(text) <= 9
+
+
+def parse_settings(words: Iterable[str]) -> dict[str, str]:
+    """`KEY=VALUE`; a key such as `deployment/web.replicas` is a parameter of an object."""
+    found = {}
+    for word in words:
+        key, equals, value = word.partition("=")
+        if not equals or not key:
+            raise UsageError(f"--set {word}: write KEY=VALUE, for example --set timing=untimed")
+        owner, dot, name = key.rpartition(".")  # the name of a proxy keeps its dashes
+        found[key if "/" in key else owner + dot + name.replace("-", "_")] = value
+    return found
+
+
+def parse_bounds(words: Iterable[str], known: Collection[str] = BOUNDS) -> dict[str, float | None]:
+    """`states=N`, `seconds=N`, `depth=N` or `memory=8GiB`; `unbounded` removes a bound."""
+    found: dict[str, float | None] = {}
+    for word in words:
+        name, equals, value = word.partition("=")
+        if name not in known:
+            raise unknown("bound", name, known, f"--bound {word}")
+        if not equals:
+            raise UsageError(f"--bound {word}: write {name}=N")
+        found[name] = bound_value(name, value, f"--bound {word}")
+    return found
+
+
+def bound_value(name: str, text: str, place: str) -> float | None:
+    """A bound greater than 0. Seconds may have a fraction, memory a unit."""
+    if text == "unbounded":
+        return None
+    read: Callable[[str], float] = parse_bytes if name == "memory" else float if name == "seconds" else int
+    try:
+        value = read(text)
+    except ValueError:
+        value = 0
+    if not 0 < value < float("inf"):
+        what = "a size such as 8GiB or 500MB" if name == "memory" else "a number above 0"
+        raise UsageError.at(place, f"{text!r} is not a bound; write {what}, or unbounded")
+    return value

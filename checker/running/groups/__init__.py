@@ -1,0 +1,1 @@
+"""Checks the independent groups of a subject separately, and joins their results."""

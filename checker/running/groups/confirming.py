@@ -1,0 +1,155 @@
+"""Confirms the counterexamples of groups on the whole cluster: deploys it with the same placement, and repeats them."""
+
+from __future__ import annotations
+
+import re
+from collections.abc import Mapping, Sequence
+from contextlib import nullcontext, suppress
+from functools import partial
+from typing import Any
+
+import attrs
+from attrs import field
+
+from clusterproof.checker import work_clock
+from clusterproof.checker.interrupts import immediate_interrupts, was_interrupted
+from clusterproof.checker.request.subject import Subject
+from clusterproof.checker.results.result import CheckResult, PropertyResult
+from clusterproof.checker.results.trace import Trace
+from clusterproof.checker.results.verdict import Verdict
+from clusterproof.checker.search.replay.pinned import properties_named
+from clusterproof.checker.search.replay.replay import ReplayError, steps_named
+from clusterproof.checker.search.shared.memo import remember
+from clusterproof.checker.search.walks.context import MAX_RUNS_IN_WALKS, WalkContext
+from clusterproof.checker.search.walks.embedding import MAX_STEPS, is_broken_in_whole
+from clusterproof.data_classes import define
+from clusterproof.deadlines import Overdue
+from clusterproof.errors import ImpureError, UserCodeError
+from clusterproof.runtime.compiled import Compiled
+from clusterproof.system import Representatives, System
+from clusterproof.wording import listed
+
+ATTEMPTS = 3
+"""The number of placements of the other pods that are tried for a counterexample."""
+
+SECONDS_AFTER_CTRL_C = 1.0
+
+MAX_NAMES = 3
+
+NOT_CONFIRMED = "its workload alone has a counterexample, which was not confirmed beside the others"
+
+_NODE_OF_POD = re.compile(r"pods\[(.+)\]\.node")
+
+Placement = Mapping[str, str]
+"""The node of each pod."""
+
+
+def with_confirmation(result: CheckResult, subject: Subject, until: float) -> CheckResult:
+    """The result of the groups, after their counterexamples were tried on the whole cluster.
+
+    In a crowded cluster, only confirmed ones count. Elsewhere no group can hinder another, so the rest gets a warning.
+    """
+    traces = sorted(result.traces, key=lambda trace: trace.outnumbered_pods > 0)
+    confirmed = _confirmed_traces(subject.system, traces, until)
+
+    def with_confirmed(one: PropertyResult) -> PropertyResult:
+        kept = tuple(trace for trace in one.traces if id(trace) in confirmed)
+        if one.traces and not kept:
+            return attrs.evolve(one, verdict=Verdict.UNDETERMINED, reason=NOT_CONFIRMED, traces=())
+        return attrs.evolve(one, traces=kept)
+
+    if subject.is_crowded:
+        return attrs.evolve(result, properties=tuple(map(with_confirmed, result.properties)))
+    if names := dict.fromkeys(trace.object_name for trace in traces if id(trace) not in confirmed):
+        warning = f"some counterexamples ran only without the other workloads: {listed(names, MAX_NAMES)}"
+        return attrs.evolve(result, warnings=(*result.warnings, warning))
+    return result
+
+
+def _confirmed_traces(system: System[Any], traces: Sequence[Trace], until: float) -> set[int]:
+    """The `id` of each trace that the whole system repeats before a time, by `work_clock.now`, or before Ctrl-C.
+
+    After an earlier Ctrl-C it gets a moment, or the report would lack the findings that the screen has shown.
+    """
+    confirmed: set[int] = set()
+    if not traces:
+        return confirmed
+    if is_late := was_interrupted():
+        until = min(until, work_clock.now() + SECONDS_AFTER_CTRL_C)
+    with suppress(Overdue, KeyboardInterrupt), nullcontext() if is_late else immediate_interrupts():
+        whole = _WholeCluster(system, until)
+        for attempt in range(ATTEMPTS):
+            left = [each for each in traces if id(each) not in confirmed]
+            for placement, batch in _batches(left, may_share=attempt == 0):
+                start = whole.deployed(placement, attempt)
+                for trace in batch:
+                    if start is not None and whole.repeats(trace, start):
+                        confirmed.add(id(trace))
+    return confirmed
+
+
+def _batches(traces: Sequence[Trace], *, may_share: bool) -> Sequence[tuple[Placement, list[Trace]]]:
+    """Placements, each with the traces that can begin there. A deployment takes longer than most counterexamples."""
+    batches: list[tuple[dict[str, str], list[Trace]]] = []
+    for trace in traces:
+        own = {pod[1]: node for path, node in trace.states[0].items() if node and (pod := _NODE_OF_POD.fullmatch(path))}
+        for placement, batch in batches:
+            if placement == own or (may_share and all(placement.get(pod, node) == node for pod, node in own.items())):
+                placement.update(own)
+                batch.append(trace)
+                break
+        else:
+            batches.append((own, [trace]))
+    return batches
+
+
+@define(eq=False)
+class _WholeCluster:
+    """The system with all groups. Its methods raise Overdue when the time is up."""
+
+    system: System[Any]
+    until: float
+    _context: WalkContext = field(init=False)
+    _fault_free: Compiled | None = field(init=False, default=None)
+
+    def __attrs_post_init__(self) -> None:
+        self._poll()
+        self._context = WalkContext(Compiled(self.system, max_runs=MAX_RUNS_IN_WALKS), [], self._poll)
+
+    def deployed(self, placement: Placement, seed: int) -> str | None:
+        """An initial row, with this placement if possible; None if the deployment does not end."""
+        initial = self.system.initial
+        if not isinstance(initial, Representatives):  # the check begins before kubectl apply
+            return self._context.starts[0]
+        state = initial.draw(partial(self._at_rest, placement, seed))
+        return None if state is None else self._context.compiled.rows_of([state])[0]
+
+    def repeats(self, trace: Trace, start: str) -> bool:
+        """Whether the steps of a trace break its claim here, too."""
+        self._poll()
+        compiled = self._context.compiled
+        try:
+            steps = steps_named(compiled, trace.run["steps"])
+            stem = steps[: trace.run["loop_from"]]
+            parts = properties_named(compiled, trace.property_name, trace.object_name, trace.kind)
+            return any(
+                is_broken_in_whole(self._context, start, part, trace.says, stem, steps[len(stem) :]) for part in parts
+            )
+        except (ReplayError, UserCodeError, ImpureError):
+            return False
+
+    def _at_rest(self, placement: Placement, seed: int, fault_free: System[Any]) -> Any:
+        from clusterproof.models.kubernetes.setup.initial.deployed import placed_state
+
+        if self._fault_free is None:
+            self._fault_free = Compiled(fault_free)
+            remember(self._fault_free)
+        return placed_state(self._fault_free, fault_free.initial_states[0], placement, seed, self._keep_going)
+
+    def _keep_going(self, steps: int) -> bool:
+        self._poll()
+        return steps < MAX_STEPS
+
+    def _poll(self) -> None:
+        if work_clock.now() > self.until:
+            raise Overdue

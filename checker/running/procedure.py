@@ -1,0 +1,38 @@
+"""What differs between a request about events and a request about properties."""
+
+from __future__ import annotations
+
+from collections.abc import Sequence
+from typing import TYPE_CHECKING, Protocol
+
+from clusterproof.checker.reports.terminal.progress import ProgressLine
+from clusterproof.checker.request.request import Request
+from clusterproof.checker.request.subject import Part, Preparation, Subject
+from clusterproof.checker.results.result import CheckResult
+from clusterproof.checker.running.one_check import OneCheck
+from clusterproof.checker.search.shared.machines import Machines
+
+if TYPE_CHECKING:  # Hypothesis is slow to load
+    from clusterproof.checker.explore import ScopeChoice
+    from clusterproof.checker.running.phases import Phases
+
+
+class Procedure(Protocol):
+    """One way to answer requests."""
+
+    def prepared(self, request: Request, preparation: Preparation, title: str) -> Subject:
+        """Build the subject of a request."""
+
+    def with_only_part(self, subject: Subject, part: Part) -> Subject:
+        """The subject with the searches that belong to one part of the check."""
+
+    def checked(
+        self, subject: Subject, check: OneCheck, progress: ProgressLine, machines: Machines | None
+    ) -> tuple[CheckResult, Subject]:
+        """Search exhaustively. Return one verdict for each property and object, and the subject with updated facts."""
+
+    def scopes(self, request: Request) -> list[Request]:
+        """The requests that a random search draws from."""
+
+    def explored(self, phases: Phases, scopes: Sequence[ScopeChoice]) -> CheckResult:
+        """Search at random, and try the fixes."""

@@ -1,0 +1,1 @@
+"""Tries the fixes for the findings of a check or a random search."""
