@@ -17,7 +17,7 @@ from clusterproof.checker.k8s.cluster.assumed_storage import (
     with_assumed_storage,
 )
 from clusterproof.checker.k8s.cluster.facts.storage import claims_of
-from clusterproof.checker.k8s.cluster.inputs import Inputs, read_topology
+from clusterproof.checker.k8s.cluster.inputs import read_topology
 from clusterproof.checker.k8s.cluster.invented import Invented, missing_claims
 from clusterproof.checker.k8s.cluster.invention_limits import (
     GIVE_NODES,
@@ -43,6 +43,7 @@ from clusterproof.checker.k8s.cluster.nodes.assumed_labels import (
 from clusterproof.checker.k8s.cluster.nodes.assumed_size import MAX_ZONES, domains_to_spread, workers_and_zones
 from clusterproof.checker.k8s.cluster.scope.parameters import SIZES, copy_of_node, worker_name
 from clusterproof.checker.request.errors import UsageError
+from clusterproof.checker.request.inputs import Inputs
 from clusterproof.checker.request.release import Release
 from clusterproof.checker.request.request import SPARE_WORKERS, STORAGE_CLASSES, Request
 from clusterproof.models.kubernetes import api

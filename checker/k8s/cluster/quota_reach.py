@@ -21,9 +21,9 @@ from typing import NamedTuple
 import attrs
 
 from clusterproof.checker.k8s.cluster.autoscaled import autoscaled_sizes, with_replicas
-from clusterproof.checker.k8s.cluster.inputs import Inputs
 from clusterproof.checker.k8s.cluster.presets import with_events_preset
 from clusterproof.checker.request.errors import UsageError
+from clusterproof.checker.request.inputs import Inputs
 from clusterproof.checker.request.request import SPARE_WORKERS, Request
 from clusterproof.data_classes import frozen
 from clusterproof.groups import grouped

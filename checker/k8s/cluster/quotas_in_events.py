@@ -13,10 +13,10 @@ import attrs
 
 from clusterproof.assumption_kinds import DetailLine, ShortForm, SpecificAssumption
 from clusterproof.checker.k8s.cluster.facts.injections import injectors_of
-from clusterproof.checker.k8s.cluster.inputs import Inputs
 from clusterproof.checker.k8s.cluster.present.owners import listed_pods, own_and_other_pods
 from clusterproof.checker.k8s.cluster.present.successors import Successor
 from clusterproof.checker.k8s.cluster.quota_reach import STORED_PODS, CountedPods, harmless_quotas
+from clusterproof.checker.request.inputs import Inputs
 from clusterproof.checker.request.release import Release
 from clusterproof.checker.request.request import RECOVERY, UNREACHABLE_QUOTAS, Request
 from clusterproof.groups import grouped

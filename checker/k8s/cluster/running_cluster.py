@@ -12,7 +12,6 @@ import attrs
 
 from clusterproof.checker.k8s.cluster.comparison.first_state import Comparison, compared_with_the_dump
 from clusterproof.checker.k8s.cluster.dumped_pods import DumpedPods, dumped_pods, with_dumped_state, with_successors
-from clusterproof.checker.k8s.cluster.inputs import Inputs
 from clusterproof.checker.k8s.cluster.nodes.node_pools import PoolSettings
 from clusterproof.checker.k8s.cluster.nodes.shared_servers import with_shared_servers
 from clusterproof.checker.k8s.cluster.present.owners import listed_pods
@@ -24,6 +23,7 @@ from clusterproof.checker.k8s.cluster.present.successors import with_injections
 from clusterproof.checker.k8s.cluster.raised_requests import with_raised_requests
 from clusterproof.checker.k8s.cluster.selected_part import selected_part, with_quotas_beside
 from clusterproof.checker.k8s.cluster.workload_index import WorkloadIndex
+from clusterproof.checker.request.inputs import Inputs
 from clusterproof.checker.request.release import Release
 from clusterproof.data_classes import frozen
 from clusterproof.models.kubernetes import api

@@ -24,7 +24,7 @@ from clusterproof.checker.k8s.cluster.facts.missing_objects import explained_obj
 from clusterproof.checker.k8s.cluster.facts.proofs import CheckedFacts
 from clusterproof.checker.k8s.cluster.facts.scalers import with_first_pods, with_minimum_of_keda
 from clusterproof.checker.k8s.cluster.facts.targets import CheckedTargets, targets_of_check
-from clusterproof.checker.k8s.cluster.inputs import Inputs, file_warnings, not_modelled, notices, reads_dumped_state
+from clusterproof.checker.k8s.cluster.inputs import file_warnings, not_modelled, notices, reads_dumped_state
 from clusterproof.checker.k8s.cluster.nodes.node_choices import NodeChoices
 from clusterproof.checker.k8s.cluster.nodes.node_pools import PoolSettings
 from clusterproof.checker.k8s.cluster.nodes.noticed_nodes import notices_nodes
@@ -41,6 +41,7 @@ from clusterproof.checker.k8s.cluster.scope.settings import SCHEDULERS
 from clusterproof.checker.k8s.cluster.scope.user_actions import Names
 from clusterproof.checker.request.builtins import with_manifests
 from clusterproof.checker.request.errors import UsageError, unknown
+from clusterproof.checker.request.inputs import Inputs
 from clusterproof.checker.request.object_names import objects_called
 from clusterproof.checker.request.release import Release
 from clusterproof.checker.request.request import (

@@ -8,7 +8,6 @@ from clusterproof.checker.k8s.cluster.facts.dependencies.blocks import Block, bl
 from clusterproof.checker.k8s.cluster.facts.dependencies.discovery import Dependencies, find_dependencies
 from clusterproof.checker.k8s.cluster.facts.dependencies.hosts import Hosts
 from clusterproof.checker.k8s.cluster.facts.dependencies.infrastructure import needs_of_registries
-from clusterproof.checker.k8s.cluster.inputs import Inputs
 from clusterproof.checker.k8s.mistakes.describing import Describer, in_order
 from clusterproof.checker.k8s.mistakes.notes import Basis, Note, Severity
 from clusterproof.checker.k8s.mistakes.rule import ManifestFacts
@@ -18,6 +17,7 @@ from clusterproof.checker.k8s.mistakes.rules.releases import missing_object
 from clusterproof.checker.k8s.mistakes.rules.services import never_answers, wrong_selector
 from clusterproof.checker.k8s.mistakes.rules.table import OF_ONE_VERSION
 from clusterproof.checker.k8s.mistakes.unread import unread_in
+from clusterproof.checker.request.inputs import Inputs
 from clusterproof.checker.request.request import Request
 from clusterproof.checker.results.mistake import ORDER_CODES, VALIDATION_CODES, Consequence, Mistake
 from clusterproof.models.kubernetes.api import Manifests

@@ -18,9 +18,9 @@ from typing import Any
 
 import attrs
 
-from clusterproof.checker.k8s.cluster.inputs import Inputs
 from clusterproof.checker.k8s.recovery.deferred import Deferred
 from clusterproof.checker.k8s.recovery.plan import EventPlan, WorkloadGroup
+from clusterproof.checker.request.inputs import Inputs
 from clusterproof.checker.request.request import ActionChoice, Request
 from clusterproof.data_classes import define
 from clusterproof.models.kubernetes import api

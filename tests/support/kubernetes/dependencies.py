@@ -8,7 +8,7 @@ from support.kubernetes.clusters import manifests, topology
 
 from clusterproof import System
 from clusterproof.checker.k8s.cluster.facts.dependencies.checks import with_dependencies
-from clusterproof.checker.k8s.cluster.inputs import Inputs
+from clusterproof.checker.request.inputs import Inputs
 from clusterproof.checker.request.request import Request
 from clusterproof.checker.search.shared.memo import remember
 from clusterproof.models.kubernetes.cluster import Scope, cluster_system

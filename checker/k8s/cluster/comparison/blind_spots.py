@@ -4,13 +4,13 @@ from __future__ import annotations
 
 from clusterproof.checker.k8s.cluster.facts.injections import injection_marks, requested_injections
 from clusterproof.checker.k8s.cluster.facts.scalers import vertical_autoscalers
-from clusterproof.checker.k8s.cluster.inputs import Inputs
-from clusterproof.checker.k8s.cluster.present.pools import KARPENTER
 from clusterproof.checker.k8s.cluster.present.record import Present
+from clusterproof.checker.request.inputs import Inputs
 from clusterproof.models.kubernetes import api
 from clusterproof.models.kubernetes.api.refs import Ref
 from clusterproof.models.kubernetes.components.initialization import long_running
 from clusterproof.models.kubernetes.manifests.lists import text_at
+from clusterproof.models.kubernetes.setup.growing_pool import KARPENTER
 from clusterproof.models.kubernetes.setup.workloads import full_name, identity_of, template_of, workloads_of
 from clusterproof.wording import series, some_of
 

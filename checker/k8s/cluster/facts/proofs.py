@@ -28,10 +28,10 @@ from clusterproof.checker.k8s.cluster.facts.other_owners import other_owners
 from clusterproof.checker.k8s.cluster.facts.reach import UnknownPart, parts_with_pods, unknown_parts
 from clusterproof.checker.k8s.cluster.facts.reached_workloads import ReachedWorkloads
 from clusterproof.checker.k8s.cluster.facts.record import Fact, FactKind, Stake
-from clusterproof.checker.k8s.cluster.inputs import Inputs
 from clusterproof.checker.k8s.cluster.present.owners import pods_without_workload
 from clusterproof.checker.k8s.cluster.scope.parameters import SIZES
 from clusterproof.checker.k8s.cluster.selecting import covered_by_budgets
+from clusterproof.checker.request.inputs import Inputs
 from clusterproof.checker.request.release import Release
 from clusterproof.checker.request.request import Request
 from clusterproof.data_classes import frozen

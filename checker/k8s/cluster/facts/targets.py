@@ -14,9 +14,9 @@ from clusterproof.checker.k8s.cluster.facts.ports import is_side_port
 from clusterproof.checker.k8s.cluster.facts.quotas import wanted_pods
 from clusterproof.checker.k8s.cluster.facts.second_pods import ALL, may_run_twice
 from clusterproof.checker.k8s.cluster.facts.storage import disk_users
-from clusterproof.checker.k8s.cluster.inputs import Inputs
 from clusterproof.checker.k8s.cluster.programs import application_containers
 from clusterproof.checker.k8s.cluster.selecting import selects
+from clusterproof.checker.request.inputs import Inputs
 from clusterproof.checker.request.object_names import objects_called
 from clusterproof.checker.request.request import DrillChoice, Request
 from clusterproof.data_classes import frozen

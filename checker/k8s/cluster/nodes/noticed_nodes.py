@@ -6,8 +6,8 @@ One simulated run on those nodes is enough unless they give the group further pl
 from __future__ import annotations
 
 from clusterproof.checker.k8s.cluster.assumed_storage import has_zonal_volume
-from clusterproof.checker.k8s.cluster.inputs import Inputs
 from clusterproof.checker.k8s.cluster.nodes.assumed_labels import pod_counts, topology_keys_of
+from clusterproof.checker.request.inputs import Inputs
 from clusterproof.models.kubernetes import api
 from clusterproof.models.kubernetes.api.selectors import matches
 from clusterproof.models.kubernetes.api.topology import HOSTNAME, ZONE

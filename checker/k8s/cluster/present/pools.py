@@ -3,82 +3,31 @@
 from __future__ import annotations
 
 import re
-from collections.abc import Collection, Iterable, Iterator, Mapping, Sequence
-from math import inf
-from typing import NamedTuple
+from collections.abc import Iterable, Iterator, Mapping, Sequence
 
 from clusterproof.checker.k8s.cluster.nodes.node_pools import PoolSettings, pools_of
 from clusterproof.checker.k8s.cluster.present.node_groups import ClusterAutoscaler, cluster_autoscaler, members_of
-from clusterproof.checker.k8s.cluster.present.node_pool_objects import NodeTemplate, limits_of
 from clusterproof.checker.k8s.cluster.present.successors import rules_about_pods
-from clusterproof.data_classes import frozen
 from clusterproof.groups import grouped
-from clusterproof.models.kubernetes.api import Manifests, NodeSpec, PodSpec
+from clusterproof.models.kubernetes.api import Manifests, NodeSpec
 from clusterproof.models.kubernetes.api.refs import Ref
 from clusterproof.models.kubernetes.api.status import ClusterStatus, Identity
 from clusterproof.models.kubernetes.decisions.scheduler import may_run_on
 from clusterproof.models.kubernetes.decisions.scheduling.filling import fits
 from clusterproof.models.kubernetes.decisions.scheduling.requests import sum_requests
 from clusterproof.models.kubernetes.explain.catalogue.more_nodes import new_node_like, pool_name
+from clusterproof.models.kubernetes.setup.growing_pool import CLUSTER_AUTOSCALER, KARPENTER, GrowingPool, Maximum
+from clusterproof.models.kubernetes.setup.node_pool_objects import NodeTemplate, limits_of
 from clusterproof.models.kubernetes.setup.workloads import identity_of
 
-KARPENTER, CLUSTER_AUTOSCALER = "Karpenter", "cluster-autoscaler"
 _KARPENTER_LABELS = ("karpenter.sh/nodepool", "karpenter.sh/provisioner-name")
 _DISCOVERED = "eks.amazonaws.com/nodegroup"
 """EKS tags each managed node group so that the Cluster Autoscaler discovers it."""
 _KARPENTER = re.compile(r"(.*-)?karpenter")
-EXPENDABLE_BELOW = -10
-"""The Cluster Autoscaler adds no node for a pod with a lower priority, by default."""
 PROVISION_SECONDS = 900
 """Both autoscalers give up a new node after this time, by default."""
 SURGE = 1
 """The nodes that a provider adds at least before a drain, by default. No object in the cluster shows that setting."""
-
-
-class Maximum(NamedTuple):
-    """A limit on new nodes. Several pools may share one."""
-
-    left: int
-    costs: Mapping[str, int]
-    """For each present node, how much of it a copy uses."""
-    resource: str = "nodes"
-
-
-@frozen(kw_only=True)
-class GrowingPool:
-    """Nodes of which somebody adds more. A node may be in two: that of its autoscaler, and that of its provider."""
-
-    name: str
-    """Empty if no label names it."""
-    by: str
-    """Who adds them."""
-    nodes: tuple[str, ...]
-    """The nodes that may be copied."""
-    only_for_drains: bool = False
-    """Whether a provider adds a node only before it drains one of these. The new node is like the drained one."""
-    maximums: tuple[Maximum, ...] = ()
-    run_by: frozenset[str] = frozenset()
-    """The workloads of its autoscaler; empty if that runs outside the cluster, or was not read."""
-    template: NodeTemplate | None = None
-    """None unless its NodePool was read."""
-
-    def takes(self, pod: PodSpec) -> bool:
-        """Whether it would grow for a pod that fits on its new node."""
-        if self.by == CLUSTER_AUTOSCALER:
-            return pod.priority >= EXPENDABLE_BELOW
-        return self.template is None or self.template.may_suit(pod)
-
-    def more_like(self, node: NodeSpec, copied: Collection[str] = ()) -> float:
-        """How many copies of one of its nodes may be added; it may be infinite. A lost node still counts.
-
-        copied: for each node that has been added already, to any pool, the name of its original.
-        """
-        allowed = (
-            max(left - sum(costs.get(each, 0) for each in copied), 0) // costs[node.name]
-            for left, costs, _ in self.maximums
-            if costs.get(node.name)
-        )
-        return min(allowed, default=inf)
 
 
 def growing_pools(

@@ -8,12 +8,12 @@ from typing import Literal
 import attrs
 from attrs import Factory
 
-from clusterproof.checker.k8s.cluster.present.pools import GrowingPool
 from clusterproof.checker.k8s.cluster.present.successors import Successor
 from clusterproof.data_classes import frozen
 from clusterproof.models.kubernetes.api import PodDisruptionBudget, PodSpec, Taint
 from clusterproof.models.kubernetes.api.pods import MemoryUse
 from clusterproof.models.kubernetes.api.status import PRESSURE_TAINTS, ClusterStatus, PodStatus
+from clusterproof.models.kubernetes.setup.growing_pool import GrowingPool
 from clusterproof.models.kubernetes.state.names import NodeId
 
 

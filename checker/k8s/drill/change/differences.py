@@ -12,13 +12,13 @@ from typing import Any
 import attrs
 
 from clusterproof.checker.k8s.cluster.facts.argo_rollouts import ROLLOUTS
-from clusterproof.checker.k8s.cluster.inputs import Inputs
 from clusterproof.checker.k8s.cluster.scope.parameters import with_parameters
 from clusterproof.checker.k8s.drill.planning import as_drilled, plan_of
 from clusterproof.checker.k8s.drill.run import DrillPlan
 from clusterproof.checker.k8s.drill.simulate.subjects import subjects_of
 from clusterproof.checker.k8s.mistakes.changes.comparison import Change, differing, overlaps
 from clusterproof.checker.request.errors import UsageError
+from clusterproof.checker.request.inputs import Inputs
 from clusterproof.data_classes import define, frozen
 from clusterproof.models.kubernetes.api import Source
 from clusterproof.models.kubernetes.api.refs import Ref

@@ -11,7 +11,6 @@ from pathlib import Path
 
 from attrs import Factory, evolve
 
-from clusterproof.checker.k8s.cluster.inputs import Inputs
 from clusterproof.checker.k8s.reading.revisions import MAX_FILE_BYTES
 from clusterproof.checker.repository.deployed import Deployed
 from clusterproof.checker.repository.gitops.argo import referenced_values
@@ -20,6 +19,7 @@ from clusterproof.checker.repository.isolation.border import GIT, Border
 from clusterproof.checker.repository.kustomizations import NAMES, kustomization_in
 from clusterproof.checker.repository.plain_files import is_check_file
 from clusterproof.checker.repository.units import COMMAND, Rendered, Skipped, Unit
+from clusterproof.checker.request.inputs import Inputs
 from clusterproof.checker.request.request import Request, paths_in
 from clusterproof.data_classes import define, frozen
 from clusterproof.models.kubernetes.api.omissions import Reason

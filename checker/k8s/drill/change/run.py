@@ -5,7 +5,6 @@ from contextlib import suppress
 
 import attrs
 
-from clusterproof.checker.k8s.cluster.inputs import Inputs
 from clusterproof.checker.k8s.drill.change import applying
 from clusterproof.checker.k8s.drill.change.differences import Difference, differences
 from clusterproof.checker.k8s.drill.change.judging import (
@@ -40,6 +39,7 @@ from clusterproof.checker.k8s.mistakes.notes import Note
 from clusterproof.checker.k8s.mistakes.rules.changes import lost_name, refused_update
 from clusterproof.checker.reports.conclusion.acceptance import with_accepted
 from clusterproof.checker.reports.conclusion.answers import Answer, findings
+from clusterproof.checker.request.inputs import Inputs
 from clusterproof.checker.request.request import DrillChoice
 from clusterproof.checker.stages import stage
 from clusterproof.data_classes import frozen

@@ -7,11 +7,11 @@ import attrs
 
 from clusterproof.checker.k8s.cluster.comparison.blind_spots import BUDGET, OBSTACLES
 from clusterproof.checker.k8s.cluster.facts.scalers import scalers, written_replicas
-from clusterproof.checker.k8s.cluster.inputs import Inputs
 from clusterproof.checker.k8s.cluster.selecting import covered_by_budgets
 from clusterproof.checker.k8s.cluster.whole import WholeCluster
 from clusterproof.checker.k8s.recovery.plan import EventPlan
 from clusterproof.checker.k8s.recovery.questions import asked_events, effects_of
+from clusterproof.checker.request.inputs import Inputs
 from clusterproof.checker.results.account import AnsweredBy, Entry, Exemption
 from clusterproof.data_classes import frozen
 from clusterproof.models.kubernetes import api

@@ -6,7 +6,6 @@ from functools import cached_property
 import attrs
 
 from clusterproof.checker.k8s.cluster.facts.other_owners import other_owners
-from clusterproof.checker.k8s.cluster.inputs import Inputs
 from clusterproof.checker.k8s.cluster.present.owners import listed_pods, own_and_other_pods
 from clusterproof.checker.k8s.recovery.account.hindrances import shrinking_rows
 from clusterproof.checker.k8s.recovery.capacity.losses import CountedEvent
@@ -15,6 +14,7 @@ from clusterproof.checker.k8s.recovery.cells import cells_of
 from clusterproof.checker.k8s.recovery.plan import EventPlan
 from clusterproof.checker.k8s.recovery.questions import UNASKED_KINDS, asked_events, effects_of, why_no_rollout
 from clusterproof.checker.k8s.recovery.room.counting import needs_in
+from clusterproof.checker.request.inputs import Inputs
 from clusterproof.checker.results.account import AnsweredBy, Entry, Exemption
 from clusterproof.checker.results.cell import CellKey
 from clusterproof.data_classes import frozen

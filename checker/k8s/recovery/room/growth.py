@@ -7,7 +7,6 @@ from collections.abc import Collection, Iterator, Mapping, Sequence
 from functools import cached_property
 from typing import NamedTuple
 
-from clusterproof.checker.k8s.cluster.present.pools import KARPENTER, GrowingPool
 from clusterproof.checker.k8s.recovery.room.bound import Situation, Start, doubtful_situations
 from clusterproof.checker.k8s.recovery.room.load import Load, take
 from clusterproof.checker.k8s.recovery.room.packing import best_deployment
@@ -19,6 +18,7 @@ from clusterproof.models.kubernetes.components.effects import Effects
 from clusterproof.models.kubernetes.decisions.scheduling.filling import Amounts, fits, may_fill
 from clusterproof.models.kubernetes.decisions.scheduling.volume_binding import can_use_volume
 from clusterproof.models.kubernetes.explain.catalogue.more_nodes import new_node_like
+from clusterproof.models.kubernetes.setup.growing_pool import KARPENTER, GrowingPool
 from clusterproof.models.kubernetes.state.names import NodeId
 from clusterproof.models.kubernetes.state.storage_scope import VolumeScope
 from clusterproof.properties.excuses import is_meant_for

@@ -16,7 +16,7 @@ from clusterproof.checker.k8s.cluster.facts.dependencies.modelled import (
     with_needs,
 )
 from clusterproof.checker.k8s.cluster.facts.quorums import quorum_of
-from clusterproof.checker.k8s.cluster.inputs import Inputs
+from clusterproof.checker.request.inputs import Inputs
 from clusterproof.checker.request.request import RECOVERY, Request
 from clusterproof.models.kubernetes import api
 from clusterproof.models.kubernetes.api.needs import API_SERVER

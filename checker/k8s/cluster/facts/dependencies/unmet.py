@@ -14,7 +14,7 @@ from clusterproof.checker.k8s.cluster.facts.dependencies.checks import merged_ma
 from clusterproof.checker.k8s.cluster.facts.dependencies.dependency import Dependency, Origin, Purpose
 from clusterproof.checker.k8s.cluster.facts.dependencies.discovery import Dependencies
 from clusterproof.checker.k8s.cluster.facts.dependencies.modelled import finds_unready_peers
-from clusterproof.checker.k8s.cluster.inputs import Inputs
+from clusterproof.checker.request.inputs import Inputs
 from clusterproof.checker.search.shared.memo import remember
 from clusterproof.data_classes import define
 from clusterproof.models.kubernetes import api

@@ -5,7 +5,6 @@ from __future__ import annotations
 import pytest
 from support.kubernetes.builder import Object, init, job, read, scaled_object, service, thing, with_metadata, workload
 
-from clusterproof.checker.k8s.cluster.inputs import Inputs
 from clusterproof.checker.k8s.mistakes.changes.comparison import compare
 from clusterproof.checker.k8s.mistakes.changes.version import Version
 from clusterproof.checker.k8s.mistakes.of_change import with_mistakes_of_change
@@ -13,6 +12,7 @@ from clusterproof.checker.k8s.mistakes.of_manifests import mistakes_in
 from clusterproof.checker.repository.deployed import Deployed
 from clusterproof.checker.repository.gitops.ignored_fields import without_ignored_replicas
 from clusterproof.checker.repository.units import CHART, FILES, Rendered, Unit
+from clusterproof.checker.request.inputs import Inputs
 from clusterproof.checker.request.request import Request
 from clusterproof.models.kubernetes.api import Source
 from clusterproof.models.kubernetes.manifests.managed_cluster import managed_topology

@@ -25,9 +25,9 @@ from support.kubernetes.builder import (
     workload,
 )
 
-from clusterproof.checker.k8s.cluster.inputs import Inputs
 from clusterproof.checker.k8s.drill.reference.entries import is_code
 from clusterproof.checker.k8s.mistakes.of_manifests import mistakes_in
+from clusterproof.checker.request.inputs import Inputs
 from clusterproof.checker.request.request import Request
 from clusterproof.checker.results.mistake import Mistake
 from clusterproof.models.kubernetes.manifests.managed_cluster import managed_topology

@@ -18,11 +18,11 @@ from support.kubernetes.builder import (
     workload,
 )
 
-from clusterproof.checker.k8s.cluster.inputs import Inputs
 from clusterproof.checker.k8s.mistakes.changes.comparison import compare
 from clusterproof.checker.k8s.mistakes.changes.version import Version
 from clusterproof.checker.k8s.mistakes.of_change import with_mistakes_of_change
 from clusterproof.checker.k8s.mistakes.of_manifests import mistakes_in
+from clusterproof.checker.request.inputs import Inputs
 from clusterproof.checker.request.request import Request
 from clusterproof.models.kubernetes.manifests.managed_cluster import managed_topology
 

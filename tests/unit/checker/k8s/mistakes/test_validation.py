@@ -11,11 +11,12 @@ from support.kubernetes.texts import load_document_texts
 from unit.checker.repository.repositories import ARGO, argo, custom, flux, write
 
 from clusterproof.checker.k8s.cluster.facts.argo_rollouts import ROLLOUTS
-from clusterproof.checker.k8s.cluster.inputs import Inputs, read_files
+from clusterproof.checker.k8s.cluster.inputs import read_files
 from clusterproof.checker.k8s.mistakes.changes.appliers import Delivery
 from clusterproof.checker.k8s.mistakes.of_manifests import mistakes_in
 from clusterproof.checker.repository.helm.capabilities import traits_of
 from clusterproof.checker.repository.units import CHART, HelmCall, Rendered, Unit
+from clusterproof.checker.request.inputs import Inputs
 from clusterproof.checker.request.request import Request
 from clusterproof.checker.results.mistake import VALIDATION_CODES
 from clusterproof.models.kubernetes.api.rest.schemas import built_in, built_in_schema
