@@ -10,7 +10,6 @@ from clusterproof.checker.k8s.cluster.dumped_pods import dumped_pods, with_dumpe
 from clusterproof.checker.k8s.cluster.facts.argo_rollouts import ROLLOUTS, rollouts_in, without_namesakes
 from clusterproof.checker.k8s.cluster.present.owners import pods_by_workload
 from clusterproof.checker.k8s.cluster.scope.parameters import hiding_parameter, with_parameters
-from clusterproof.checker.k8s.cluster.selecting import selects
 from clusterproof.checker.repository.fixes.documents import Documents, key_of
 from clusterproof.checker.request.errors import UsageError
 from clusterproof.checker.request.inputs import Inputs
@@ -21,6 +20,7 @@ from clusterproof.models.kubernetes.api.refs import Ref
 from clusterproof.models.kubernetes.api.status import Identity
 from clusterproof.models.kubernetes.explain.catalogue.fix import MoreNodes
 from clusterproof.models.kubernetes.explain.catalogue.more_nodes import added_nodes, with_copies
+from clusterproof.models.kubernetes.setup.selected_pods import selects
 from clusterproof.models.kubernetes.setup.workloads import identity_of, replicas_of, template_of, workloads_of
 from clusterproof.suggested_changes import SuggestedChange
 

@@ -7,7 +7,7 @@ from typing import Any
 import attrs
 
 from clusterproof.checker.k8s.cluster.present.owners import own_and_other_pods
-from clusterproof.checker.k8s.cluster.selecting import Selecting, selected
+from clusterproof.checker.k8s.cluster.selecting import selected
 from clusterproof.checker.k8s.cluster.workload_index import WorkloadIndex
 from clusterproof.groups import grouped
 from clusterproof.models.kubernetes import api
@@ -18,6 +18,7 @@ from clusterproof.models.kubernetes.api.status import PodStatus
 from clusterproof.models.kubernetes.decisions.resource_quota import pod_compute_usage
 from clusterproof.models.kubernetes.decisions.scheduling.requests import sum_requests
 from clusterproof.models.kubernetes.manifests.kinds import CLUSTER_SCOPED
+from clusterproof.models.kubernetes.setup.selected_pods import Selecting
 from clusterproof.models.kubernetes.setup.workloads import workloads_of
 
 _OF_PODS = (

@@ -4,34 +4,15 @@ from collections import defaultdict
 from collections.abc import Iterable
 
 from clusterproof.checker.k8s.cluster.facts.dependencies.dependency import service_name
-from clusterproof.checker.k8s.cluster.workload_index import WorkloadIndex, labels_of_pods
+from clusterproof.checker.k8s.cluster.workload_index import WorkloadIndex
 from clusterproof.groups import grouped
 from clusterproof.models.kubernetes import api
 from clusterproof.models.kubernetes.api.refs import Ref
 from clusterproof.models.kubernetes.api.selectors import matches, matches_labels
 from clusterproof.models.kubernetes.api.status import PodStatus
 from clusterproof.models.kubernetes.manifests.pod_specs import pod_origins
+from clusterproof.models.kubernetes.setup.selected_pods import Selecting, pods_selected, selects
 from clusterproof.models.kubernetes.setup.workloads import Workload, full_name, workloads_of
-
-Selecting = api.Service | api.PodDisruptionBudget
-
-
-def selects(by: Selecting, workload: Workload) -> bool:
-    """Whether a Service or a budget selects pods of a workload."""
-    return any(pods_selected(by, workload))
-
-
-def pods_selected(by: Selecting, workload: Workload) -> list[bool]:
-    """Whether each pod of a StatefulSet is selected. Other workloads get one answer for all their pods."""
-    if by.metadata.namespace != workload.metadata.namespace:
-        return [False]
-    return [_selects_pod(by, labels) for labels in labels_of_pods(workload)]
-
-
-def _selects_pod(by: Selecting, labels: api.Labels) -> bool:
-    if isinstance(by, api.Service):
-        return bool(by.selector) and by.type != "ExternalName" and matches_labels(by.selector or {}, labels)
-    return matches(by.selector, labels)
 
 
 def selected(by: Selecting, index: WorkloadIndex) -> list[Workload]:

@@ -2,18 +2,15 @@
 
 from __future__ import annotations
 
-from collections.abc import Iterable, Iterator
+from collections.abc import Iterable
 
 from clusterproof.models.kubernetes import api
 from clusterproof.models.kubernetes.api.selectors import REVISION_LABELS
 from clusterproof.models.kubernetes.decisions.related_pods import LabelIndex, constraining, namespace_of
 from clusterproof.models.kubernetes.decisions.scheduling.inter_pod_affinity import term_matches
 from clusterproof.models.kubernetes.decisions.scheduling.snapshot import PlacedPod
-from clusterproof.models.kubernetes.decisions.statefulset import identity_labels
+from clusterproof.models.kubernetes.setup.selected_pods import labels_of_pods
 from clusterproof.models.kubernetes.setup.workloads import Workload, kind_of, template_of
-
-MAX_ORDINALS = 10_000
-"""The index reads only this many pods of a StatefulSet. A larger one is far too large to get an answer."""
 
 
 class WorkloadIndex:
@@ -43,16 +40,6 @@ class WorkloadIndex:
                 found[number].add(other)
                 found[other].add(number)
         return found
-
-
-def labels_of_pods(workload: Workload) -> Iterator[api.Labels]:
-    """The labels of each pod of a StatefulSet; for other workloads those that all pods have."""
-    labels = template_of(workload).labels
-    if not isinstance(workload, api.StatefulSet):
-        yield labels
-        return
-    for ordinal in range(workload.start, workload.start + min(workload.replicas, MAX_ORDINALS)):
-        yield {**labels, **identity_labels(workload.metadata.name, ordinal)}
 
 
 def placed_pod(workload: Workload) -> PlacedPod:

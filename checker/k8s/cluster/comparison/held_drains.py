@@ -12,7 +12,6 @@ from clusterproof.checker.k8s.cluster.present.budgets import LiveBudget
 from clusterproof.checker.k8s.cluster.present.factors import obstacles_among
 from clusterproof.checker.k8s.cluster.present.health import is_overdue
 from clusterproof.checker.k8s.cluster.present.snapshot import LivePod, Snapshot
-from clusterproof.checker.k8s.cluster.selecting import selects
 from clusterproof.checker.results.contradiction import Contradiction
 from clusterproof.checker.results.verdict import Verdict
 from clusterproof.data_classes import frozen
@@ -21,6 +20,7 @@ from clusterproof.models.kubernetes import api
 from clusterproof.models.kubernetes.api.refs import Ref
 from clusterproof.models.kubernetes.decisions.eviction import BudgetView, Handling, evict
 from clusterproof.models.kubernetes.decisions.webhooks import EVICT
+from clusterproof.models.kubernetes.setup.selected_pods import selects
 from clusterproof.models.kubernetes.setup.workloads import full_name, workloads_of
 from clusterproof.wording import some_of
 

@@ -18,9 +18,7 @@ from clusterproof.checker.k8s.cluster.facts.scalers import scalers
 from clusterproof.checker.k8s.cluster.facts.storage import claims_of
 from clusterproof.checker.k8s.cluster.programs import is_load_generator, without_probes_of_sidecars
 from clusterproof.checker.k8s.cluster.selecting import (
-    Selecting,
     selected,
-    selects,
     services_by_workload,
     services_of_members,
     services_of_peers,
@@ -39,6 +37,7 @@ from clusterproof.models.kubernetes.explain.catalogue.target import Scaler
 from clusterproof.models.kubernetes.manifests.operator_kinds.table import Table, table_of
 from clusterproof.models.kubernetes.setup.constants.admitted_pods import with_admitted_pods
 from clusterproof.models.kubernetes.setup.constants.documents import name_of
+from clusterproof.models.kubernetes.setup.selected_pods import Selecting, selects
 from clusterproof.models.kubernetes.setup.workloads import (
     Workload,
     full_name,

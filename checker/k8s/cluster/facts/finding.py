@@ -21,7 +21,7 @@ from clusterproof.checker.k8s.cluster.facts.resource_limits import unusable_limi
 from clusterproof.checker.k8s.cluster.facts.scalers import autoscaled_to_zero, scalers
 from clusterproof.checker.k8s.cluster.facts.unasked_admission import unasked_admission
 from clusterproof.checker.k8s.cluster.programs import probed_sidecars
-from clusterproof.checker.k8s.cluster.selecting import selected, selects
+from clusterproof.checker.k8s.cluster.selecting import selected
 from clusterproof.checker.k8s.cluster.workload_index import WorkloadIndex
 from clusterproof.models.kubernetes import api
 from clusterproof.models.kubernetes.api.needs import API_SERVER
@@ -29,6 +29,7 @@ from clusterproof.models.kubernetes.api.operators import LEADER, QUORUM
 from clusterproof.models.kubernetes.api.refs import Ref
 from clusterproof.models.kubernetes.decisions.percent import get_scaled_value_from_int_or_percent
 from clusterproof.models.kubernetes.explain.other_programs import ASSUMED_TO, other_programs
+from clusterproof.models.kubernetes.setup.selected_pods import selects
 from clusterproof.models.kubernetes.setup.workloads import full_name, replicas_of, template_of, workloads_of
 from clusterproof.wording import counted
 

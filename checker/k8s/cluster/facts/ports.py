@@ -11,12 +11,13 @@ from enum import Enum, auto
 import attrs
 
 from clusterproof.checker.k8s.cluster.programs import program_of
-from clusterproof.checker.k8s.cluster.selecting import ready_pods, selects, services_by_workload
+from clusterproof.checker.k8s.cluster.selecting import ready_pods, services_by_workload
 from clusterproof.data_classes import frozen
 from clusterproof.models.kubernetes import api
 from clusterproof.models.kubernetes.api.status import PodStatus
 from clusterproof.models.kubernetes.decisions.ports import PORT_VARIABLE, listening_port, listens_on
 from clusterproof.models.kubernetes.explain.assumptions import undeclared_ports as asked_by_probes
+from clusterproof.models.kubernetes.setup.selected_pods import selects
 from clusterproof.models.kubernetes.setup.workloads import Workload, full_name, template_of, with_pod_spec, workloads_of
 
 

@@ -10,11 +10,11 @@ from math import ceil
 
 from clusterproof.checker.k8s.cluster.nodes.assumed_capacity import with_autoscaled_replicas
 from clusterproof.checker.k8s.cluster.programs import application_containers, named, program_of, settings_of
-from clusterproof.checker.k8s.cluster.selecting import selects
 from clusterproof.data_classes import frozen
 from clusterproof.models.kubernetes import api
 from clusterproof.models.kubernetes.api.operators import QUORUM, QUORUM_GROUP
 from clusterproof.models.kubernetes.manifests.data_stores import Voting, store_names
+from clusterproof.models.kubernetes.setup.selected_pods import selects
 from clusterproof.models.kubernetes.setup.workloads import Workload, full_name, identity_of
 
 _ALWAYS = named(store_names(Voting.ALWAYS))

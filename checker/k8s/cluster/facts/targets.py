@@ -15,7 +15,6 @@ from clusterproof.checker.k8s.cluster.facts.quotas import wanted_pods
 from clusterproof.checker.k8s.cluster.facts.second_pods import ALL, may_run_twice
 from clusterproof.checker.k8s.cluster.facts.storage import disk_users
 from clusterproof.checker.k8s.cluster.programs import application_containers
-from clusterproof.checker.k8s.cluster.selecting import selects
 from clusterproof.checker.request.inputs import Inputs
 from clusterproof.checker.request.object_names import objects_called
 from clusterproof.checker.request.request import DrillChoice, Request
@@ -27,6 +26,7 @@ from clusterproof.models.kubernetes.api.refs import Ref
 from clusterproof.models.kubernetes.api.traffic import SENDERS
 from clusterproof.models.kubernetes.explain.catalogue.target import Target
 from clusterproof.models.kubernetes.setup.constants.documents import name_of
+from clusterproof.models.kubernetes.setup.selected_pods import selects
 from clusterproof.models.kubernetes.setup.workloads import full_name, template_of, workloads_of
 
 

@@ -6,7 +6,6 @@ from math import inf
 import attrs
 
 from clusterproof.checker.k8s.cluster.facts.hooks import recreated_by
-from clusterproof.checker.k8s.cluster.selecting import selects
 from clusterproof.checker.k8s.drill.model.outcome import ServiceResult, permanent_outage
 from clusterproof.checker.k8s.drill.model.story import Reason, Why
 from clusterproof.checker.k8s.drill.run import DrillPlan
@@ -23,6 +22,7 @@ from clusterproof.models.kubernetes.decisions.service_ports import Target, targe
 from clusterproof.models.kubernetes.manifests.backends import address_of
 from clusterproof.models.kubernetes.manifests.resources import ref_to
 from clusterproof.models.kubernetes.manifests.routes import routes
+from clusterproof.models.kubernetes.setup.selected_pods import selects
 from clusterproof.models.kubernetes.setup.workloads import Workload, full_name, template_of, workloads_of
 
 

@@ -5,7 +5,6 @@ from collections.abc import Iterable, Mapping, Sequence
 import attrs
 
 from clusterproof.checker.k8s.cluster.facts.applications import Application
-from clusterproof.checker.k8s.cluster.selecting import selects
 from clusterproof.checker.k8s.drill.model.outcome import Grade, ServiceResult
 from clusterproof.checker.k8s.drill.model.proposals import MissingPause
 from clusterproof.checker.k8s.drill.simulate.cluster import DrilledCluster
@@ -16,6 +15,7 @@ from clusterproof.models.kubernetes.api.traffic import KUBE_PROXY, Sender, Traff
 from clusterproof.models.kubernetes.decisions.stop_race import listening_seconds
 from clusterproof.models.kubernetes.explain.catalogue.pauses import add_pause, long_enough
 from clusterproof.models.kubernetes.setup.constants.documents import name_of
+from clusterproof.models.kubernetes.setup.selected_pods import selects
 from clusterproof.models.kubernetes.setup.workloads import Workload, full_name, template_of, workloads_of
 
 

@@ -15,7 +15,6 @@ from clusterproof.checker.k8s.cluster.facts.second_pods import may_run_twice
 from clusterproof.checker.k8s.cluster.facts.storage import disk_users
 from clusterproof.checker.k8s.cluster.nodes.workers import workers_of
 from clusterproof.checker.k8s.cluster.programs import application_containers
-from clusterproof.checker.k8s.cluster.selecting import selects
 from clusterproof.checker.k8s.drill.model.causes import Cause
 from clusterproof.checker.k8s.drill.model.outcome import FOREVER, Outcome, ServiceResult
 from clusterproof.checker.k8s.drill.model.story import Reason, Why
@@ -32,6 +31,7 @@ from clusterproof.models.kubernetes.decisions.scheduling.node_affinity import re
 from clusterproof.models.kubernetes.explain.budget_refusals import has_number
 from clusterproof.models.kubernetes.explain.catalogue.nodes import tolerates_lost_node
 from clusterproof.models.kubernetes.explain.catalogue.target import Twice
+from clusterproof.models.kubernetes.setup.selected_pods import selects
 from clusterproof.models.kubernetes.setup.workloads import replicas_of, template_of
 
 SLOW_PROBE_SECONDS = 60

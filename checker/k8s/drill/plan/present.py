@@ -11,7 +11,6 @@ from clusterproof.checker.k8s.cluster.facts.applications import Application
 from clusterproof.checker.k8s.cluster.nodes.workers import workers_of
 from clusterproof.checker.k8s.cluster.present.reading import read_present
 from clusterproof.checker.k8s.cluster.present.record import Present, RealWorkload
-from clusterproof.checker.k8s.cluster.selecting import selects
 from clusterproof.checker.k8s.reading.live import is_live
 from clusterproof.checker.request.errors import UsageError, unknown
 from clusterproof.checker.request.request import DrillChoice, Request
@@ -21,6 +20,7 @@ from clusterproof.models.kubernetes.api.topology import ZONE
 from clusterproof.models.kubernetes.decisions.scheduling.pod_topology_spread import hard_constraints
 from clusterproof.models.kubernetes.decisions.scheduling.requests import pod_requests
 from clusterproof.models.kubernetes.manifests.status_fields import parse_time
+from clusterproof.models.kubernetes.setup.selected_pods import selects
 from clusterproof.models.kubernetes.setup.workloads import (
     Workload,
     full_name,

@@ -11,7 +11,6 @@ from math import ceil
 import attrs
 
 from clusterproof.checker.k8s.cluster.facts.applications import Application
-from clusterproof.checker.k8s.cluster.selecting import selects
 from clusterproof.data_classes import frozen
 from clusterproof.groups import grouped
 from clusterproof.models.kubernetes import api
@@ -22,6 +21,7 @@ from clusterproof.models.kubernetes.decisions.scheduler import may_run_on
 from clusterproof.models.kubernetes.decisions.scheduling.node_affinity import required_node_affinity_matches
 from clusterproof.models.kubernetes.decisions.scheduling.pod_topology_spread import hard_constraints
 from clusterproof.models.kubernetes.decisions.tolerations import find_untolerated_taint, tolerates_taint
+from clusterproof.models.kubernetes.setup.selected_pods import selects
 from clusterproof.models.kubernetes.setup.workloads import Workload, full_name, replicas_of, template_of, workloads_of
 
 Nodes = Sequence[api.NodeSpec]

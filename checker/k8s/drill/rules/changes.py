@@ -3,7 +3,7 @@
 from collections.abc import Iterator
 
 from clusterproof.checker.k8s.cluster.facts.named_objects import pods_in
-from clusterproof.checker.k8s.cluster.selecting import selects, services_by_workload
+from clusterproof.checker.k8s.cluster.selecting import services_by_workload
 from clusterproof.checker.k8s.drill.rules.facts import Facts
 from clusterproof.checker.k8s.events.catalogue import CHANGE
 from clusterproof.checker.k8s.mistakes.changes.comparison import Change
@@ -14,6 +14,7 @@ from clusterproof.checker.k8s.mistakes.rules.changes import (
 )
 from clusterproof.models.kubernetes.api import Manifests
 from clusterproof.models.kubernetes.api.refs import Ref
+from clusterproof.models.kubernetes.setup.selected_pods import selects
 from clusterproof.models.kubernetes.setup.workloads import workloads_of
 
 

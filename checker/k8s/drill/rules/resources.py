@@ -9,7 +9,6 @@ from clusterproof.checker.k8s.cluster.facts.dependencies.dependency import servi
 from clusterproof.checker.k8s.cluster.facts.dependencies.infrastructure import DNS_SERVICES
 from clusterproof.checker.k8s.cluster.facts.resource_limits import DISK
 from clusterproof.checker.k8s.cluster.facts.scalers import scalers
-from clusterproof.checker.k8s.cluster.selecting import selects
 from clusterproof.checker.k8s.drill.plan.present import memory_use_of
 from clusterproof.checker.k8s.drill.rules.facts import Facts
 from clusterproof.checker.k8s.mistakes.notes import WHOLE_CLUSTER, Note, note_on
@@ -21,6 +20,7 @@ from clusterproof.models.kubernetes.api.written import at, items_of
 from clusterproof.models.kubernetes.decisions.memory import memory_limit
 from clusterproof.models.kubernetes.decisions.scheduling.requests import pod_requests
 from clusterproof.models.kubernetes.explain.catalogue.resources import request_for
+from clusterproof.models.kubernetes.setup.selected_pods import selects
 from clusterproof.models.kubernetes.setup.workloads import full_name, template_of, workloads_of
 
 LARGE_VOLUME = 2**30

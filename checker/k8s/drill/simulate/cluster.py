@@ -20,7 +20,6 @@ from clusterproof.checker.k8s.cluster.invented import Invented
 from clusterproof.checker.k8s.cluster.nodes.assumed_labels import without_labels
 from clusterproof.checker.k8s.cluster.nodes.node_pools import Pools
 from clusterproof.checker.k8s.cluster.present.record import Present
-from clusterproof.checker.k8s.cluster.selecting import selects
 from clusterproof.checker.k8s.cluster.workload_index import WorkloadIndex
 from clusterproof.checker.k8s.drill.model.outcome import ServiceResult
 from clusterproof.checker.k8s.drill.model.story import Cut, Defect, Reason, Why
@@ -47,6 +46,7 @@ from clusterproof.models.kubernetes.api.traffic import Traffic
 from clusterproof.models.kubernetes.check_scope import FAULTS, USER_ACTIONS, FaultBudget, Scope
 from clusterproof.models.kubernetes.setup.constants.admission import can_refuse
 from clusterproof.models.kubernetes.setup.constants.documents import name_of
+from clusterproof.models.kubernetes.setup.selected_pods import selects
 from clusterproof.models.kubernetes.setup.workloads import (
     Workload,
     full_name,

@@ -4,7 +4,6 @@ from collections.abc import Callable, Mapping, Sequence
 
 from clusterproof.checker.k8s.cluster.facts.applications import Address, Application
 from clusterproof.checker.k8s.cluster.facts.quorums import Quorum
-from clusterproof.checker.k8s.cluster.selecting import pods_selected, selects
 from clusterproof.checker.k8s.drill.model.outcome import Outcome, ServiceResult
 from clusterproof.checker.k8s.drill.simulate.timeline import Candidates, Leader
 from clusterproof.data_classes import frozen
@@ -21,6 +20,7 @@ from clusterproof.models.kubernetes.components.endpoints import (
 )
 from clusterproof.models.kubernetes.components.locks import is_standby
 from clusterproof.models.kubernetes.setup.constants.documents import name_of
+from clusterproof.models.kubernetes.setup.selected_pods import pods_selected, selects
 from clusterproof.models.kubernetes.setup.workloads import Workload, full_name, pods_of, replicas_of, waits_for_deletion
 from clusterproof.models.kubernetes.state import Cluster
 from clusterproof.models.kubernetes.state.names import AddressId, PodId, ServiceId

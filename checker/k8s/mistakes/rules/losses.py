@@ -7,7 +7,6 @@ from functools import partial
 from clusterproof.checker.k8s.cluster.facts.dependencies.configuration import Configurations
 from clusterproof.checker.k8s.cluster.facts.named_objects import named_by, pods_in
 from clusterproof.checker.k8s.cluster.facts.storage import claims_of
-from clusterproof.checker.k8s.cluster.selecting import selects
 from clusterproof.checker.k8s.mistakes.changes.comparison import Change
 from clusterproof.checker.k8s.mistakes.notes import Basis, Note, note_on
 from clusterproof.checker.k8s.mistakes.rule import ManifestFacts, error, warning
@@ -17,6 +16,7 @@ from clusterproof.models.kubernetes.api.refs import ADDRESS, PART, Ref
 from clusterproof.models.kubernetes.api.written import WrittenObject, plain
 from clusterproof.models.kubernetes.manifests.resources import ref_to
 from clusterproof.models.kubernetes.manifests.routes import routes
+from clusterproof.models.kubernetes.setup.selected_pods import selects
 from clusterproof.models.kubernetes.setup.workloads import Workload, template_of, workloads_of
 
 _RELOADERS = ("reloader.stakater.com/", "wave.pusher.com/")

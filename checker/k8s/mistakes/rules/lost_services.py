@@ -11,7 +11,7 @@ from clusterproof.checker.k8s.cluster.facts.applications import runs_permanently
 from clusterproof.checker.k8s.cluster.facts.ports import PortGuess, is_side_port
 from clusterproof.checker.k8s.cluster.facts.scalers import scalers
 from clusterproof.checker.k8s.cluster.selecting import ready_pods, selected
-from clusterproof.checker.k8s.cluster.workload_index import WorkloadIndex, labels_of_pods
+from clusterproof.checker.k8s.cluster.workload_index import WorkloadIndex
 from clusterproof.checker.k8s.mistakes.changes.comparison import Change
 from clusterproof.checker.k8s.mistakes.notes import Basis, Note, note_on
 from clusterproof.checker.k8s.mistakes.rule import ManifestFacts, mistake
@@ -23,6 +23,7 @@ from clusterproof.models.kubernetes.api import Labels, Manifests, Service
 from clusterproof.models.kubernetes.api.refs import Ref
 from clusterproof.models.kubernetes.api.selectors import matches_labels
 from clusterproof.models.kubernetes.manifests.pod_specs import pod_origins
+from clusterproof.models.kubernetes.setup.selected_pods import labels_of_pods
 from clusterproof.models.kubernetes.setup.workloads import Workload, identity_of, replicas_of, template_of, workloads_of
 
 

@@ -13,7 +13,7 @@ from attrs import evolve
 from clusterproof.checker.k8s.cluster.facts.dependencies.dependency import Dependency, Origin, Purpose, service_name
 from clusterproof.checker.k8s.cluster.facts.dependencies.infrastructure import dns_service, uses_cluster_dns
 from clusterproof.checker.k8s.cluster.selecting import selected
-from clusterproof.checker.k8s.cluster.workload_index import WorkloadIndex, labels_of_pods
+from clusterproof.checker.k8s.cluster.workload_index import WorkloadIndex
 from clusterproof.data_classes import frozen
 from clusterproof.models.kubernetes import api
 from clusterproof.models.kubernetes.api.needs import API_SERVER
@@ -27,6 +27,7 @@ from clusterproof.models.kubernetes.decisions.service_ports import Port
 from clusterproof.models.kubernetes.decisions.webhooks import NAME_LABEL, namespace_labels
 from clusterproof.models.kubernetes.manifests.network_policies import NETWORK_POLICY, network_policies
 from clusterproof.models.kubernetes.manifests.routes import routes
+from clusterproof.models.kubernetes.setup.selected_pods import labels_of_pods
 from clusterproof.models.kubernetes.setup.workloads import Workload, full_name, template_of, workloads_of
 
 MAX_PODS = 10

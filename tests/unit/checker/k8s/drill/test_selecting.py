@@ -6,9 +6,10 @@ import pytest
 import yaml
 from support.kubernetes.builder import Object, read, service, workload
 
-from clusterproof.checker.k8s.cluster.selecting import pods_selected, services_of_members, services_of_peers
+from clusterproof.checker.k8s.cluster.selecting import services_of_members, services_of_peers
 from clusterproof.checker.k8s.mistakes.rules.services import wrong_selectors
 from clusterproof.models.kubernetes.api import Manifests
+from clusterproof.models.kubernetes.setup.selected_pods import pods_selected
 
 KAFKA = {"app": "kafka"}
 

@@ -6,11 +6,11 @@ from collections.abc import Sequence
 
 import attrs
 
-from clusterproof.checker.k8s.cluster.selecting import pods_selected
 from clusterproof.checker.results.result import CheckResult
 from clusterproof.checker.results.trace import Trace, TraceStep
 from clusterproof.models.kubernetes import api
 from clusterproof.models.kubernetes.setup.constants.documents import name_of
+from clusterproof.models.kubernetes.setup.selected_pods import pods_selected
 from clusterproof.models.kubernetes.setup.workloads import replicas_of, workloads_of
 
 
