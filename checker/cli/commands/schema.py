@@ -5,11 +5,19 @@ from __future__ import annotations
 import argparse
 import json
 
-from clusterproof.checker.answering.drill_names import drill_names
-from clusterproof.checker.k8s.reading.check_file_keys import check_file_schema
+from clusterproof.checker.k8s.cluster.scope.settings import BY_KEY
+from clusterproof.checker.k8s.events.catalogue import BY_NAME, CHECKED_EVENTS
+from clusterproof.checker.request.bound_keys import Schema
+from clusterproof.checker.request.check_file_keys import check_file_schema
+
+
+def whole_schema() -> Schema:
+    """The schema with the names of all settings and events."""
+    meanings = {key: setting.meaning for key, setting in BY_KEY.items()}
+    return check_file_schema(meanings, events=CHECKED_EVENTS, drill_events=BY_NAME)
 
 
 def run(_options: argparse.Namespace) -> int:
     """Print the schema."""
-    print(json.dumps(check_file_schema(drill_names().events), indent=1))
+    print(json.dumps(whole_schema(), indent=1))
     return 0

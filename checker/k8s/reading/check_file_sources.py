@@ -5,8 +5,8 @@ from __future__ import annotations
 import re
 from collections.abc import Collection
 
-from clusterproof.checker.k8s.reading.check_file_keys import SOURCES
 from clusterproof.checker.repository.sources import DeclaredSource
+from clusterproof.checker.request.check_file_keys import SOURCES
 from clusterproof.models.kubernetes.api.yaml_nodes import Entry, ListNode, MapNode, Node, ScalarNode
 from clusterproof.models.kubernetes.manifests.fields import Fields, did_you_mean
 from clusterproof.models.kubernetes.manifests.resources import Resource

@@ -9,7 +9,7 @@ from clusterproof.checker.k8s.cluster.inputs import modelled
 from clusterproof.checker.k8s.cluster.scope.settings import BY_KEY, SCHEDULERS, STARTS
 from clusterproof.checker.k8s.cluster.scope.traffic import traffic_of
 from clusterproof.checker.k8s.cluster.scope.user_actions import IMMORTAL_NAMESPACES, Names, user_actions
-from clusterproof.checker.k8s.reading.check_file_keys import KEYS
+from clusterproof.checker.request.check_file_keys import KEYS
 from clusterproof.checker.request.errors import UsageError, unknown
 from clusterproof.checker.request.inputs import Inputs
 from clusterproof.checker.request.release import Release

@@ -11,10 +11,10 @@ import pytest
 import yaml
 from jsonschema import Draft7Validator
 
-from clusterproof.checker.answering.drill_names import drill_names
+from clusterproof.checker.cli.commands.schema import whole_schema
 from clusterproof.checker.k8s.reading.check_file import read_check_file
-from clusterproof.checker.k8s.reading.check_file_keys import DRILL, FAULT, KEYS, SOURCES, check_file_schema
 from clusterproof.checker.request.bound_keys import BOUNDS
+from clusterproof.checker.request.check_file_keys import DRILL, FAULT, KEYS, SOURCES
 from clusterproof.models.kubernetes.components.user_commands import USER_COMMANDS
 from clusterproof.models.kubernetes.manifests import ManifestError
 
@@ -26,7 +26,7 @@ VALUES = (True, 0, 1, -1, 1.5, "x", "1", "1.5", "8GiB", "2..4", "unbounded", [],
 @pytest.fixture(scope="module")
 def schema() -> Draft7Validator:
     """Return the schema."""
-    found = check_file_schema(drill_names().events)
+    found = whole_schema()
     Draft7Validator.check_schema(found)
     return Draft7Validator(found)
 
@@ -95,5 +95,5 @@ def test_the_command_prints_it(command: Callable[..., Any]) -> None:
     data = json.loads(ran.out)
 
     assert ran.code == 0
-    assert data == check_file_schema(drill_names().events)
+    assert data == whole_schema()
     assert all(key["description"] for key in data["properties"].values())

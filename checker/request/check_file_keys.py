@@ -5,9 +5,12 @@ from __future__ import annotations
 from collections.abc import Callable, Iterable, Mapping
 from typing import Any, get_args
 
-from clusterproof.checker.request.bound_keys import BOUNDS, FAIL_ON, Schema
+from clusterproof.checker.request.bound_keys import BOUNDS, Schema
 from clusterproof.checker.request.request import ALL_EVENTS, RECOVERY
 from clusterproof.data_classes import frozen
+
+OWN_FILES = ("clusterproof.yaml", "clusterproof.yml")
+"""The names of the check file that speaks for its folder. It is never a manifest."""
 
 NOTHING: Schema = {"type": "null"}
 TEXT: Schema = {"type": "string"}
@@ -23,6 +26,7 @@ SCALAR: Schema = {"type": ["string", "number", "boolean", "null"]}
 
 UNDETERMINED = ("allow", "forbid")
 LARGE_SEARCHES = ("search", "simulate")
+FAIL_ON = ("outages", "breakage")
 SWITCH = ("on", "off")
 
 
@@ -33,7 +37,7 @@ class Key:
     description: str
     """Its meaning, which editors show."""
     schema: Callable[[], Schema]
-    """Returns the schema of its values."""
+    """Returns the schema of its values. It is `dict` where `check_file_schema` is given the names."""
 
 
 def _one_or_more(one: Schema) -> Schema:
@@ -145,19 +149,6 @@ def _faults() -> Schema:
     return {"type": ["object", "null"], "properties": known, "additionalProperties": value}
 
 
-def _scope() -> Schema:
-    from clusterproof.checker.k8s.cluster.scope.settings import BY_KEY
-
-    known = {key: {"description": setting.meaning, **SCALAR} for key, setting in BY_KEY.items()}
-    return {"type": ["object", "null"], "properties": known, "additionalProperties": SCALAR}
-
-
-def _events() -> Schema:
-    from clusterproof.checker.k8s.events.catalogue import CHECKED_EVENTS
-
-    return _one_or_more({"enum": [ALL_EVENTS, *CHECKED_EVENTS]})
-
-
 def _actions() -> Schema:
     from clusterproof.models.kubernetes.components.user_commands import USER_COMMANDS
 
@@ -190,12 +181,12 @@ KEYS: Mapping[str, Key] = {
         "files and folders of manifests", lambda: {"anyOf": [PATH, {"type": "array", "items": PATH, "minItems": 1}]}
     ),
     "namespace": Key("the only namespace to check", lambda: {"type": ["string", "null"]}),
-    "events": Key("the events from which everything must recover, or all; a drill has its own", _events),
+    "events": Key("the events from which everything must recover, or all; a drill has its own", dict),
     "actions": Key("what the user may do, once each", _actions),
     "faults": Key("how often each fault may happen", _faults),
     "properties": Key("the properties to check; default: all that ordinary clusters keep", _names_or_text(_properties)),
     "bounds": Key("when to stop", lambda: _mapping(BOUNDS)),
-    "scope": Key("settings, as for --set; clusterproof list shows them", _scope),
+    "scope": Key("settings, as for --set; clusterproof list shows them", dict),
     "reductions": Key("off: search every state, order and placement", _switch),
     "undetermined": Key("allow: exit code 0 if a property is UNDETERMINED", lambda: {"enum": [*UNDETERMINED, None]}),
     "large_searches": Key(
@@ -213,10 +204,13 @@ ENVIRONMENT = tuple(name for name in KEYS if name not in ("environments", "targe
 """The keys of an environment."""
 
 
-def check_file_schema(events: Iterable[str]) -> Schema:
-    """The JSON Schema of check files. events: the names of a drill's events."""
+def check_file_schema(settings: Mapping[str, str], events: Iterable[str], drill_events: Iterable[str]) -> Schema:
+    """The JSON Schema of check files. settings: the meaning of each."""
     properties = _described(KEYS)
-    properties["drill"]["properties"]["events"] |= _one_or_more({"enum": [*events]})
+    known = {key: {"description": meaning, **SCALAR} for key, meaning in settings.items()}
+    properties["scope"] |= {"type": ["object", "null"], "properties": known, "additionalProperties": SCALAR}
+    properties["events"] |= _one_or_more({"enum": [ALL_EVENTS, *events]})
+    properties["drill"]["properties"]["events"] |= _one_or_more({"enum": [*drill_events]})
     return {
         "$schema": "http://json-schema.org/draft-07/schema#",
         "title": "Check file of clusterproof",
