@@ -2,7 +2,9 @@
 
 from collections.abc import Iterable, Iterator
 from enum import Enum
-from typing import Any
+from typing import Any, Self
+
+from attrs import evolve
 
 from clusterproof.assumption_kinds import DetailLine, ShortForm, SpecificAssumption
 from clusterproof.checker.results.codes import UNANSWERED
@@ -42,6 +44,24 @@ _NOT_CHECKED = {
 """Their words on the first screen. A caveat, a warning or the list of what may wait tells the other exemptions."""
 
 
+class WhyOpen(Enum):
+    """The codes for all that leaves an entry open, each with the clause that says so in the report."""
+
+    NO_VERDICT = "no search has given it a verdict"
+    NOT_SEARCHED = "no search has that workload"
+    NOT_COUNTED = "nothing has counted whether its pods fit on the other nodes"
+    NO_OTHER_NODE = "its rules allow no other node for its pod on {details}"
+    NOT_REPLACED = "its pod tolerates the loss of {details}, and is not replaced"
+    NO_PLACE = "one of its pods finds no place on these nodes even before the event"
+    OUTGROWN_NODE = "its manifest requests more than {details} has left, and its pod there may be unable to move"
+    SHRINKING_SERVER = "new pods need its running ones, and its manifest lowers its replicas to {details}"
+    UNREAD = "that object could not be read. To see why, give it with -f"
+    FILLED_QUOTA = "its status counts pods that the input lacks, and leaves no {details} for a new pod. Add these pods"
+    BLOCKS_AFTER_SHRINKING = "it allows no eviction with the replicas in the manifests, which are fewer than run now"
+    UNLISTED_PODS = "the input has neither its status nor the pods of {details}"
+    BLOCKS_UNKNOWN_PODS = "it allows no eviction, and may select the pods of {details}"
+
+
 @frozen
 class Entry:
     """An owner of pods, or an object that can hinder their recovery, under one event."""
@@ -51,9 +71,18 @@ class Entry:
     answer: AnsweredBy | Exemption | None = None
     """None while it is open, which makes the run UNDETERMINED."""
     why: str = ""
-    """A clause that says why it is open or exempt."""
+    """A clause that says why it is exempt."""
+    why_open: WhyOpen = WhyOpen.NO_VERDICT
+    """The reason if it is open, or if it turns out to lack the verdict that should answer it."""
+    details: tuple[str, ...] = ()
+    """The nodes, workloads or amounts that this reason names."""
     affects: frozenset[str] = frozenset()
     """The workloads whose verdicts may not hold while it is open. Selecting one of them selects it, too."""
+
+    def left_open(self, why: WhyOpen, *details: str, affects: frozenset[str] = frozenset()) -> Self:
+        """The same entry, with the reason why nothing answers it."""
+        assert self.answer is None
+        return evolve(self, why_open=why, details=details, affects=affects)
 
 
 def exempt_lines(entries: Iterable[Entry]) -> Iterator[str]:

@@ -23,7 +23,7 @@ from clusterproof.checker.reports.conclusion.expected import findings_of
 from clusterproof.checker.reports.conclusion.unread import errors_of
 from clusterproof.checker.reports.terminal.progress import ProgressLine
 from clusterproof.checker.request.subject import Preparation, Subject
-from clusterproof.checker.results.account import Entry
+from clusterproof.checker.results.account import Entry, WhyOpen
 from clusterproof.checker.results.cell import CellKey, EventCell
 from clusterproof.checker.results.mistake import MistakeKey
 from clusterproof.checker.results.result import CheckResult
@@ -131,9 +131,14 @@ class EarlierVersion:
 
 def _reopened_events(old: EventPlan, new: EventPlan, changed: set[str]) -> set[str]:
     """Those with an entry that is open for a new reason, or through which a changed workload affects others."""
-    known = {(each.about, each.event, each.why) for each in old.account if each.answer is None}
+
+    def identity(entry: Entry) -> tuple[str, str, WhyOpen, tuple[str, ...]]:
+        """The details count, because the same code is news if it names another node, or fewer replicas."""
+        return entry.about, entry.event, entry.why_open, entry.details
+
+    known = {identity(each) for each in old.account if each.answer is None}
 
     def is_new(entry: Entry) -> bool:
-        return (entry.about, entry.event, entry.why) not in known or (entry.about in changed and bool(entry.affects))
+        return identity(entry) not in known or (entry.about in changed and bool(entry.affects))
 
     return {each.event for each in new.account if each.answer is None and is_new(each)}

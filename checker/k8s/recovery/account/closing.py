@@ -20,7 +20,7 @@ from clusterproof.models.kubernetes.api.manifests import is_workload
 from clusterproof.models.kubernetes.api.refs import Ref
 from clusterproof.properties.nodes import drain_is_not_blocked
 from clusterproof.properties.workloads import CONVERGE
-from clusterproof.wording import series
+from clusterproof.wording import series, some_of
 
 
 def selected_entries(plan: EventPlan) -> tuple[Entry, ...]:
@@ -66,7 +66,8 @@ def with_closed_account(plan: EventPlan, result: CheckResult) -> CheckResult:
 
 
 def _unanswered(entries: Sequence[Entry]) -> PropertyResult:
-    ref, why = Ref.named(entries[0].about), entries[0].why or "no search has given it a verdict"
+    first = entries[0]
+    ref, why = Ref.named(first.about), first.why_open.value.format(details=some_of(first.details))
     reason = (
         f"{ref} has no answer for {series([each.event for each in entries])}, because {why}. "
         f"To pass anyway, add --accept={ref.name}:{UNANSWERED}."

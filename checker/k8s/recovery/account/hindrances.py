@@ -12,7 +12,7 @@ from clusterproof.checker.k8s.cluster.whole import WholeCluster
 from clusterproof.checker.k8s.recovery.plan import EventPlan
 from clusterproof.checker.k8s.recovery.questions import asked_events, effects_of
 from clusterproof.checker.request.inputs import Inputs
-from clusterproof.checker.results.account import AnsweredBy, Entry, Exemption
+from clusterproof.checker.results.account import AnsweredBy, Entry, Exemption, WhyOpen
 from clusterproof.data_classes import frozen
 from clusterproof.models.kubernetes import api
 from clusterproof.models.kubernetes.api.admission import ResourceQuota
@@ -24,7 +24,6 @@ from clusterproof.models.kubernetes.decisions.resource_quota import pod_compute_
 from clusterproof.models.kubernetes.manifests.kinds import CLUSTER_SCOPED
 from clusterproof.models.kubernetes.setup.constants.admitted_pods import with_admitted_pods
 from clusterproof.models.kubernetes.setup.workloads import Workload, full_name, replicas_of, template_of, workloads_of
-from clusterproof.wording import some_of
 
 
 def hindrance_entries(plan: EventPlan, inputs: Inputs) -> Iterator[Entry]:
@@ -73,26 +72,24 @@ class _Hindrances:
                 entry, answer=Exemption.IDLE if ref in self.manifests.selection else AnsweredBy.SELECTION
             )
         if read is None:
-            return attrs.evolve(entry, why="that object could not be read. To see why, give it with -f")
+            return entry.left_open(WhyOpen.UNREAD)
         if isinstance(read, ResourceQuota) and (key := self._filled_by_unknown_pods(read, effects_of(entry.event))):
-            why = f"its status counts pods that the input lacks, and leaves no {key} for a new pod. Add these pods"
-            return attrs.evolve(entry, why=why)
+            return entry.left_open(WhyOpen.FILLED_QUOTA, key)
         return attrs.evolve(entry, answer=AnsweredBy.VERDICT)
 
     def _of_budget(self, entry: Entry, budget: api.PodDisruptionBudget) -> Entry:
         status, ref = self.whole.present.status, Ref.to(budget)
         owners = self._covered[ref]
         if self._blocks_after_shrinking(budget, owners):
-            why = "it allows no eviction with the replicas in the manifests, which are fewer than run now"
-            return attrs.evolve(entry, why=why)
+            return entry.left_open(WhyOpen.BLOCKS_AFTER_SHRINKING)
         has_status = (ref.namespace, ref.name) in status.budgets
         if has_status or any(self.whole.has_row(each) or Ref.named(each).kind == "Pod" for each in owners):
             return attrs.evolve(entry, answer=AnsweredBy.VERDICT)
         if owners and not status.inventory.is_complete("Pod", ref.namespace):
-            return attrs.evolve(entry, why=f"the input has neither its status nor the pods of {some_of(owners)}")
+            return entry.left_open(WhyOpen.UNLISTED_PODS, *owners)
         parts = [each.name for each in self.whole.facts.unknown_parts if each.is_read and each.reaches(ref.namespace)]
         if parts and (budget.max_unavailable in (0, "0%") or budget.min_available == "100%"):
-            return attrs.evolve(entry, why=f"it allows no eviction, and may select the pods of {some_of(parts)}")
+            return entry.left_open(WhyOpen.BLOCKS_UNKNOWN_PODS, *parts)
         return attrs.evolve(entry, answer=Exemption.IDLE)
 
     def _blocks_after_shrinking(self, budget: api.PodDisruptionBudget, owners: Sequence[str]) -> bool:

@@ -15,7 +15,7 @@ from clusterproof.checker.k8s.recovery.plan import EventPlan
 from clusterproof.checker.k8s.recovery.questions import UNASKED_KINDS, asked_events, effects_of, why_no_rollout
 from clusterproof.checker.k8s.recovery.room.counting import needs_in
 from clusterproof.checker.request.inputs import Inputs
-from clusterproof.checker.results.account import AnsweredBy, Entry, Exemption
+from clusterproof.checker.results.account import AnsweredBy, Entry, Exemption, WhyOpen
 from clusterproof.checker.results.cell import CellKey
 from clusterproof.data_classes import frozen
 from clusterproof.groups import grouped, reachable
@@ -49,16 +49,16 @@ def _unknown_objects(manifests: Manifests, running: Collection[str]) -> Iterator
             yield str(ref), exemption if ref in manifests.selection else AnsweredBy.SELECTION
 
 
-def _why_unplaced(workloads: set[str], counted: CountedEvent) -> str:
-    """Why a pod gets no node although it has no excuse, and lacks no capacity; empty if none does."""
+def _unplaced(entry: Entry, workloads: set[str], counted: CountedEvent) -> Entry | None:
+    """The open entry if a pod gets no node although it has no excuse, and lacks no capacity."""
     for each in counted.losses:
         if any(name in workloads and not adder for name, adder in each.held_back):
-            return f"its rules allow no other node for its pod on {each.loss.name}"
+            return entry.left_open(WhyOpen.NO_OTHER_NODE, each.loss.name)
         if workloads & each.unreplaced:
-            return f"its pod tolerates the loss of {each.loss.name}, and is not replaced"
+            return entry.left_open(WhyOpen.NOT_REPLACED, each.loss.name)
         if any(pods.name in workloads and not pods.pending for pods in each.removal.start.left):
-            return "one of its pods finds no place on these nodes even before the event"
-    return ""
+            return entry.left_open(WhyOpen.NO_PLACE)
+    return None
 
 
 @frozen(eq=False)
@@ -82,21 +82,20 @@ class _Owners:
             return doubt or attrs.evolve(entry, answer=AnsweredBy.VERDICT)
         if effects.rolls_out and (why := why_no_rollout(self._workloads[entry.about])):
             return attrs.evolve(entry, answer=Exemption.NO_ROLLOUT, why=why)
-        return attrs.evolve(entry, why="no search has that workload")
+        return entry.left_open(WhyOpen.NOT_SEARCHED)
 
     def _unlike_its_manifest(self, entry: Entry) -> Entry | None:
         """The open entry if verdicts on the running pods may not hold once the manifest is applied."""
         whole, name = self.plan.whole, entry.about
         if node := whole.dumped.outgrown.get(name):
-            why = f"its manifest requests more than {node} has left, and its pod there may be unable to move"
-            return attrs.evolve(entry, why=why, affects=whole.names)  # all are judged beside the old size of that pod
+            # All workloads are judged beside the old size of that pod.
+            return entry.left_open(WhyOpen.OUTGROWN_NODE, node, affects=whole.names)
         if name not in self.shrinking:
             return None
         # A search may be saved by a pod that will be gone. Other servers come back without it, or may wait.
         replicas, clients = self.shrinking[name], frozenset(reachable(self._clients, *self._clients.get(name, ())))
         if name in clients or (clients and replicas == 0):
-            why = f"new pods need its running ones, and its manifest lowers its replicas to {replicas}"
-            return attrs.evolve(entry, why=why, affects=clients)
+            return entry.left_open(WhyOpen.SHRINKING_SERVER, str(replicas), affects=clients)
         return None
 
     def of_pods(self, entry: Entry, pods: Sequence[PodStatus]) -> Entry:
@@ -120,10 +119,10 @@ class _Owners:
         if not (moves and (effects.takes_a_worker or effects.loses_a_zone)) or has_one_node(self.plan):
             return attrs.evolve(entry, answer=otherwise)
         if counted is None:
-            return attrs.evolve(entry, why="nothing has counted whether its pods fit on the other nodes")
+            return entry.left_open(WhyOpen.NOT_COUNTED)
         # The rules of an unselected workload are its own mistake, whereas all workloads share the capacity.
-        if otherwise is not AnsweredBy.SELECTION and (why := _why_unplaced(names, counted)):
-            return attrs.evolve(entry, why=why)
+        if otherwise is not AnsweredBy.SELECTION and (unplaced := _unplaced(entry, names, counted)):
+            return unplaced
         if not effects.drains and any(entry.about in each.loss.waiting for each in counted.losses):
             return attrs.evolve(entry, answer=otherwise if otherwise is AnsweredBy.SELECTION else Exemption.MAY_WAIT)
         return attrs.evolve(entry, answer=AnsweredBy.CAPACITY)
