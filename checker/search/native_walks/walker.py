@@ -41,7 +41,8 @@ from clusterproof.checker.search.shared.answers import Counterexample
 from clusterproof.checker.search.shared.breadth_first import Path
 from clusterproof.checker.search.shared.monitor import LIVENESS, NO_DEADLOCK
 from clusterproof.checker.search.walks.context import WalkContext
-from clusterproof.checker.search.walks.fair_suffix import liveness_violations, outlasting, path_to_error
+from clusterproof.checker.search.walks.fair_suffix import liveness_violations, path_to_error
+from clusterproof.checker.search.walks.long_timers import outlasting
 from clusterproof.checker.search.walks.monitor import PropertyStatus, Violation, watches_given
 from clusterproof.checker.search.walks.schedule import Weights
 from clusterproof.checker.search.walks.summaries import Summary

@@ -10,7 +10,6 @@ from __future__ import annotations
 import math
 import random
 from collections.abc import Iterable, Mapping, Sequence
-from contextlib import suppress
 
 from attrs import evolve, field
 
@@ -63,37 +62,6 @@ def fair_suffix(context: WalkContext, row: str, rng: random.Random, max_steps: i
         seen.add(row)
         enabled.moved(row, changed)
     return Path(steps=tuple(steps), rows=tuple(rows))
-
-
-def outlasting(context: WalkContext, walked: Path, suffix: Path, max_steps: int) -> Path:
-    """The suffix, continued beyond its longest timer if `max_steps` ended it while a property was unmet.
-
-    If it has to be cut again, the context records the property.
-    """
-    if not _unmet_at_cut(context, walked, suffix, max_steps):
-        return suffix
-    waits = sum(instance is context.compiled.clock for instance, _ in suffix.steps)  # each takes at least a second
-    if waits and (waiting := waiting_steps(context, suffix.rows[-1], max_steps / waits)):
-        rng = random.Random(0)  # noqa: S311  (a sample, not a secret)
-        suffix = suffix.joined(fair_suffix(context, suffix.rows[-1], rng, waiting + max_steps))
-        max_steps += waiting + max_steps
-    context.unended |= dict.fromkeys(_unmet_at_cut(context, walked, suffix, max_steps))
-    return suffix
-
-
-def _unmet_at_cut(context: WalkContext, walked: Path, suffix: Path, max_steps: int) -> list[str]:
-    """The names of the properties that wait in all last states of a suffix, if it neither rests nor repeats them."""
-    last, names = suffix.rows[-MAX_STATES:], list[str]()
-    if len(suffix.steps) < max_steps or len(set(last)) < len(last):
-        return names
-    for instance in (each.instance for each in context.monitor.open_endings() if each.kind != "promise"):
-        with suppress(UserCodeError, ImpureError):  # `liveness_violations` reports it
-            is_unmet = not any(context.memo.judge(instance, row).good for row in last)
-            if is_unmet and instance.prop.kind in RESPONSES:
-                is_unmet = is_pending_on(context, instance, (*walked.rows, *suffix.rows))
-            if is_unmet:
-                names.append(instance.prop.name)
-    return names
 
 
 def waiting_steps(context: WalkContext, row: str, steps_per_second: float) -> int:

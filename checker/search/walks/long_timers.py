@@ -1,20 +1,25 @@
-"""Continues a run that was cut while it counted down a timer. A property that holds so far may break at the timeout."""
+"""Continues a run that was cut before a timer ended, because the timeout may meet or break a property."""
 
 from __future__ import annotations
 
 import random
 from collections.abc import Iterator, Sequence
+from contextlib import suppress
 from itertools import pairwise
 
 from clusterproof.checker.search.shared.answers import Counterexample
 from clusterproof.checker.search.shared.breadth_first import Path
 from clusterproof.checker.search.walks.context import WalkContext
 from clusterproof.checker.search.walks.fair_suffix import (
+    MAX_STATES,
     MAX_WAITING_STEPS,
     fair_suffix,
+    is_pending_on,
     liveness_violations,
     waiting_steps,
 )
+from clusterproof.claims import RESPONSES
+from clusterproof.errors import ImpureError, UserCodeError
 from clusterproof.runtime.clock import seconds_left
 from clusterproof.runtime.instances import PropertyInstance
 
@@ -36,15 +41,56 @@ def counts_down(context: WalkContext, path: Path) -> bool:
 
 def broken_after_timers(context: WalkContext, path: Path) -> list[Counterexample]:
     """What a path that counts down breaks if it goes on fairly. If it is cut again, the context records that."""
-    waits = sum(instance is context.compiled.clock for instance, _ in path.steps)  # each takes at least a second
-    max_steps = len(path.steps) + waiting_steps(context, path.rows[-1], len(path.steps) / waits)
-    rng = random.Random(0)  # noqa: S311  (a sample, not a secret)
-    suffix = fair_suffix(context, path.rows[-1], rng, max_steps)
+    suffix, max_steps = _beyond_timers(context, path)
     run, instances = path.joined(suffix), context.property_instances
     found = [*safety_violations(context, run, instances), *liveness_violations(context, path, suffix)]
     if not found and len(suffix.steps) == max_steps and max_steps >= MAX_WAITING_STEPS and counts_down(context, run):
         context.unended |= dict.fromkeys(each.prop.name for each in instances)
     return found
+
+
+def outlasting(context: WalkContext, walked: Path, suffix: Path, max_steps: int) -> Path:
+    """The suffix, continued beyond its longest timer if `max_steps` ended it while a property was unmet.
+
+    If it has to be cut again, the context records the property.
+    """
+    if not _unmet_at_cut(context, walked, suffix, max_steps):
+        return suffix
+    assert len(suffix.steps) == max_steps
+    further, more_steps = _beyond_timers(context, suffix)
+    suffix = suffix.joined(further)
+    context.unended |= dict.fromkeys(_unmet_at_cut(context, walked, suffix, max_steps + more_steps))
+    return suffix
+
+
+def _beyond_timers(context: WalkContext, cut: Path) -> tuple[Path, int]:
+    """A fair path from the end of a run that was cut, and the number of steps that it was allowed.
+
+    It may wait for the longest timer at the pace of that run, and then take as many steps again. It may take none if
+    there is no timer to wait for.
+    """
+    waits = sum(instance is context.compiled.clock for instance, _ in cut.steps)  # each takes at least a second
+    waiting = waiting_steps(context, cut.rows[-1], len(cut.steps) / waits) if waits else 0
+    if not waiting:
+        return Path(steps=(), rows=cut.rows[-1:]), 0
+    max_steps = waiting + len(cut.steps)
+    rng = random.Random(0)  # noqa: S311  (a sample, not a secret)
+    return fair_suffix(context, cut.rows[-1], rng, max_steps), max_steps
+
+
+def _unmet_at_cut(context: WalkContext, walked: Path, suffix: Path, max_steps: int) -> list[str]:
+    """The names of the properties that wait in all last states of a suffix, if it neither rests nor repeats them."""
+    last, names = suffix.rows[-MAX_STATES:], list[str]()
+    if len(suffix.steps) < max_steps or len(set(last)) < len(last):
+        return names
+    for instance in (each.instance for each in context.monitor.open_endings() if each.kind != "promise"):
+        with suppress(UserCodeError, ImpureError):  # `liveness_violations` reports it
+            is_unmet = not any(context.memo.judge(instance, row).good for row in last)
+            if is_unmet and instance.prop.kind in RESPONSES:
+                is_unmet = is_pending_on(context, instance, (*walked.rows, *suffix.rows))
+            if is_unmet:
+                names.append(instance.prop.name)
+    return names
 
 
 def safety_violations(

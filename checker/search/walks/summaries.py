@@ -11,7 +11,8 @@ from attrs import evolve, field
 from clusterproof.checker.search.shared.answers import Counterexample
 from clusterproof.checker.search.shared.breadth_first import Path
 from clusterproof.checker.search.walks.context import WalkContext
-from clusterproof.checker.search.walks.fair_suffix import fair_suffix, liveness_violations, outlasting
+from clusterproof.checker.search.walks.fair_suffix import fair_suffix, liveness_violations
+from clusterproof.checker.search.walks.long_timers import outlasting
 from clusterproof.checker.search.walks.swarm import SwarmConfig
 from clusterproof.checker.search.walks.value_hashes import ValueHashes
 from clusterproof.checker.search.walks.walk import Walk, Walker
