@@ -23,10 +23,9 @@ from clusterproof.checker.search.shared.monitor import LIVENESS
 from clusterproof.checker.search.shared.options import Options
 from clusterproof.checker.search.shared.stopping import Watchdog
 from clusterproof.checker.search.walks.context import WalkContext
-from clusterproof.checker.search.walks.fair_suffix import fair_suffix, is_pending_on, liveness_violations, may_violate
-from clusterproof.checker.search.walks.long_timers import broken_after_timers, counts_down
+from clusterproof.checker.search.walks.fair_suffix import fair_suffix, liveness_violations
+from clusterproof.checker.search.walks.long_timers import broken_after_timers, counts_down, is_unmet
 from clusterproof.checker.testing.failures import PropertyFailed, SpecWarning
-from clusterproof.claims import RESPONSES
 from clusterproof.runtime.compiled import Compiled
 from clusterproof.runtime.instances import Instance, PropertyInstance
 from clusterproof.system import Bounds
@@ -65,8 +64,8 @@ def _along_the_steps(context: WalkContext, steps: Sequence[StepName]) -> Iterato
             path = _with_step(whole, path, step_name, named)
         rest = fair_suffix(context, path.rows[-1], chance, FAIR_STEPS)
         yield from liveness_violations(context, path, rest)
-        run = path.joined(rest)
-        if not has_waited and len(rest.steps) == FAIR_STEPS and counts_down(context, run):
+        run, is_cut = path.joined(rest), len(rest.steps) == FAIR_STEPS
+        if not has_waited and is_cut and counts_down(context, run):
             has_waited = True  # it takes too long for every initial state
             yield from broken_after_timers(context, run)
         recurs_from = len(path.steps) + rest.rows.index(rest.rows[-1])
@@ -76,15 +75,9 @@ def _along_the_steps(context: WalkContext, steps: Sequence[StepName]) -> Iterato
             loop_from = recurs_from if is_liveness and recurs_from < len(run.steps) else None
             if found := found_from(whole, each, start, run.steps, each.prop.doc, loop_from):
                 yield found
-            elif context.unended or (is_liveness and len(rest.steps) == FAIR_STEPS and _is_open(context, each, run)):
+            elif context.unended or (is_liveness and is_cut and is_unmet(context, each, run, FAIR_STEPS // 2)):
                 text = f"{each.prop.name} has no answer {FAIR_STEPS:,} steps after the pinned ones; run check, too"
                 warnings.warn(text, SpecWarning, stacklevel=7)
-
-
-def _is_open(context: WalkContext, instance: PropertyInstance, run: Path) -> bool:
-    """Whether a run that was cut breaks a liveness property if it goes on as it ended."""
-    is_owed = instance.prop.kind not in RESPONSES or is_pending_on(context, instance, run.rows)
-    return is_owed and may_violate(context, instance, run.rows[-FAIR_STEPS // 2 :])
 
 
 def _with_step(whole: Compiled, path: Path, step_name: StepName, named: Collection[Instance]) -> Path:

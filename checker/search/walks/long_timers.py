@@ -16,6 +16,7 @@ from clusterproof.checker.search.walks.fair_suffix import (
     fair_suffix,
     is_pending_on,
     liveness_violations,
+    may_violate,
     waiting_steps,
 )
 from clusterproof.claims import RESPONSES
@@ -83,14 +84,20 @@ def _unmet_at_cut(context: WalkContext, walked: Path, suffix: Path, max_steps: i
     last, names = suffix.rows[-MAX_STATES:], list[str]()
     if len(suffix.steps) < max_steps or len(set(last)) < len(last):
         return names
+    run = walked.joined(suffix)
     for instance in (each.instance for each in context.monitor.open_endings() if each.kind != "promise"):
         with suppress(UserCodeError, ImpureError):  # `liveness_violations` reports it
-            is_unmet = not any(context.memo.judge(instance, row).good for row in last)
-            if is_unmet and instance.prop.kind in RESPONSES:
-                is_unmet = is_pending_on(context, instance, (*walked.rows, *suffix.rows))
-            if is_unmet:
+            # For `eventually_always`, `is_unmet` alone would also be true of a run that has only just settled.
+            waits = not any(context.memo.judge(instance, row).good for row in last)
+            if waits and is_unmet(context, instance, run, len(last)):
                 names.append(instance.prop.name)
     return names
+
+
+def is_unmet(context: WalkContext, instance: PropertyInstance, run: Path, last_states: int) -> bool:
+    """Whether a run that was cut breaks a liveness property if it goes on as in its last states."""
+    is_owed = instance.prop.kind not in RESPONSES or is_pending_on(context, instance, run.rows)
+    return is_owed and may_violate(context, instance, run.rows[-last_states:])
 
 
 def safety_violations(
