@@ -103,7 +103,7 @@ def unknown_objects(accepted: Iterable[Accepted], objects: Collection[str]) -> l
 def accepted_by(
     request: Request,
     written: Sequence[Any],
-    known: Callable[[], DrillNames],
+    known: Callable[[str], DrillNames],
     own: Collection[str] = (),
     *,
     is_check: bool = False,
@@ -111,14 +111,14 @@ def accepted_by(
     """Everything that the user accepts. Raises UsageError with the place of an invalid entry.
 
     written: the objects of the manifests, which may have the annotation.
-    known: is called only if there is an entry.
+    known: is called with the name in each entry.
     own: the properties of the user's own system.
     """
     drill = request.drill.accept if request.drill else ()
     in_file, in_drill = request.place("accept"), request.place("drill", "accept")
     # Drills and checks share annotations and files. What is written only for a drill needs a duration.
-    found = [_parse(text, in_file or "--accept", known(), own, is_check or bool(in_file)) for text in request.accept]
-    found += [_parse(text, in_drill or "--accept", known(), own, may_be_cell=False) for text in drill]
+    found = [_parse(text, in_file or "--accept", known, own, is_check or bool(in_file)) for text in request.accept]
+    found += [_parse(text, in_drill or "--accept", known, own, may_be_cell=False) for text in drill]
     names = [*map(name_of, written)] if found else []
     found = [evolve(each, about=about) for each in found for about in _full_names(each.about, names)]
     for each in written:
@@ -126,7 +126,7 @@ def accepted_by(
         place = Place.of(source.file, source.line, shown_as=f"{source}: {ANNOTATION}")
         for text in each.metadata.annotations.get(ANNOTATION, "").splitlines():
             if text.strip():
-                found.append(evolve(_parse(text, place, known(), own), about=name_of(each)))
+                found.append(evolve(_parse(text, place, known, own), about=name_of(each)))
     return found
 
 
@@ -135,18 +135,18 @@ def _full_names(about: str, names: Sequence[str]) -> Sequence[str]:
     return (objects_called(about, names) if "/" in about else []) or [about]
 
 
-def _parse(text: str, place: str, known: DrillNames, own: Collection[str], may_be_cell: bool = True) -> Accepted:
+def _parse(
+    text: str, place: str, known_for: Callable[[str], DrillNames], own: Collection[str], may_be_cell: bool = True
+) -> Accepted:
     what, _, reason = text.partition(" because ")
     what, _, until = what.partition(" until ")
     before, sign, length = what.partition("<=")
     about, colon, name = before.rpartition(":")
     about, name = about.strip(), name.strip()
+    known = known_for(name)
     events = (*known.events, OVERLAP, ANY)
-    names = dict.fromkeys((*events, *own, *_properties(), *known.rules, *ACCEPTABLE))
-    if name in CODES and name not in names:
-        raise UsageError.at(place, f"{name} names no cause in the manifests; accept an event or a property instead")
-    if name not in names:
-        raise unknown("event or property", name, names, place)
+    if name not in own:
+        _refuse_unknown(name, dict.fromkeys((*events, *own, *_properties(), *known.rules, *ACCEPTABLE)), place)
     is_for_cells = may_be_cell and name in known.columns and not sign
     if (name in events and not length.strip() and not is_for_cells) or (colon and not about):
         raise UsageError.at(place, f"{text!r} is not EVENT<=DURATION; write for example worker-lost<=60s")
@@ -161,6 +161,13 @@ def _parse(text: str, place: str, known: DrillNames, own: Collection[str], may_b
         until=_day(until.strip(), place) if until else None,
         reason=reason.strip(),
     )
+
+
+def _refuse_unknown(name: str, names: Collection[str], place: str) -> None:
+    if name in CODES and name not in names:
+        raise UsageError.at(place, f"{name} names no cause in the manifests; accept an event or a property instead")
+    if name not in names:
+        raise unknown("event or property", name, names, place)
 
 
 def _day(text: str, place: str) -> date:

@@ -157,4 +157,9 @@ def expected_findings(
 def accepted_of(subject: Subject, known: Callable[[], DrillNames]) -> list[Accepted]:
     """The findings that the user accepts. Raises UsageError."""
     own = [prop.name for prop in subject.system.properties]
-    return accepted_by(subject.request, objects_of(subject), known, own, is_check=True)
+
+    def known_for(name: str) -> DrillNames:
+        """A specification need not load Kubernetes to accept one of its own properties."""
+        return DrillNames(events=(), rules=()) if name in own and not subject.is_cluster else known()
+
+    return accepted_by(subject.request, objects_of(subject), known_for, own, is_check=True)

@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import sys
 from collections.abc import Mapping, Sequence
 from contextlib import suppress
 from typing import Any
@@ -91,9 +92,8 @@ def frame_of(step: TraceStep, state: Mapping[str, Any]) -> Frame:
 
 def is_cluster(system: System[Any]) -> bool:
     """Whether the states of a system are those of a Kubernetes cluster."""
-    from clusterproof.models.kubernetes.state import Cluster
-
-    return isinstance(system.sampled_initial_states[0], Cluster)
+    states = sys.modules.get("clusterproof.models.kubernetes.state")  # no cluster exists before the model is loaded
+    return states is not None and isinstance(system.sampled_initial_states[0], states.Cluster)
 
 
 def visible_fields(states: States, whole: Compiled, serials: Sequence[Serials]) -> States:
@@ -119,10 +119,10 @@ def _serials(trace: Trace, whole: Compiled) -> list[Serials]:
 
 def _pictures(trace: Trace, whole: Compiled) -> States | None:
     """The pictures of a cluster, or None for other systems."""
-    from clusterproof.checker.reports.files.cluster_run import ClusterRun  # loads the model
-
     if not is_cluster(whole.system):
         return None
+    from clusterproof.checker.reports.files.cluster_run import ClusterRun  # loads the model
+
     try:
         run = ClusterRun(run_of(whole, trace.run))
     except ReplayError:

@@ -112,6 +112,21 @@ def test_pods_that_need_more_workers(command, here, spread):
 
 
 @pytest.mark.slow
+def test_a_python_target_that_needs_more_workers(command, here):
+    """A cluster from `system_from` is refuted, and gets no next step with --workers, which it cannot take."""
+    (here / "apart.yaml").write_text(SPREAD.partition("      topologySpreadConstraints")[0] + APART)
+    (here / "apart.py").write_text(
+        "from clusterproof.testing import system_from\n"
+        'system = system_from(manifests=["apart.yaml"], properties=["replicas-converge"], faults={"crash-node": 1})\n'
+    )
+
+    ran = command("check", "apart.py:system")
+
+    assert (ran.code, ran.err) == (1, "")
+    assert "assume 4 worker nodes" not in ran.out
+
+
+@pytest.mark.slow
 def test_a_managed_control_plane_can_be_stopped(command, spread):
     """The fault stop-control-plane also works for a managed control plane, and the workloads keep running."""
     ran = command("check", "-f", spread, "--workers", "2", "--property", "replicas-converge", "--strict", "-v")
