@@ -1,4 +1,4 @@
-"""Checks a specification: selects the properties, searches all executions, and audits the proofs.
+"""Takes one `System`, has all its executions searched, audits the proofs, and returns a `CheckResult`.
 
 Begin with `complete.py`. A change must keep this true: PROVED means that a search finished, and that nothing which ran
 afterwards contradicts it. A search that stops early can only refute. What a proof leaves out is among its `limits`.

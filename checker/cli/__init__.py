@@ -1,7 +1,7 @@
-"""The command line of clusterproof.
+"""The command line: its options, and commands that parse them, call one job and print the report.
 
-A command only parses, calls one job and prints. It loads that job late, so that `--help` stays quick. Released options
-keep working, and a mistake of the user is one line without a traceback.
+A command loads its job late, so that `--help` stays quick. Released options keep working, and a mistake of the user is
+one line without a traceback.
 """
 
 from __future__ import annotations

@@ -1,6 +1,7 @@
-"""`explore`: random walks with swarm testing. Hypothesis chooses the configurations, and counterexamples are shrunk.
+"""Takes one `System`, has a random sample of its executions searched, and returns a `CheckResult`.
 
-It trades completeness for scale: it takes systems of any size, and proves only that something is reachable. Begin with
+Hypothesis chooses the configurations of the walks (swarm testing), and counterexamples are shrunk. This trades
+completeness for scale: it takes systems of any size, and proves only that something is reachable. Begin with
 `explore_system`.
 """
 

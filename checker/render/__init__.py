@@ -1,4 +1,4 @@
-"""Converts a trace to text, Mermaid, Graphviz or JSON.
+"""Converts one trace or map to text, Mermaid, Graphviz, HTML or JSON.
 
 Names and texts come from users, so each format has to escape them. Stored traces must keep opening.
 """

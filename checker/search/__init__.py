@@ -1,5 +1,6 @@
-"""Everything that takes steps: the exhaustive engines, random walks, the simulator, and the replay of traces.
+"""Takes the steps of a compiled system, and returns what they reach, such as states, paths and counterexamples.
 
-A change must keep this true: all of them take the same steps as the language, and no answer depends on the speed of the
-machine. Only `cluster_simulator/` knows Kubernetes.
+The engines, the random walks, the simulator and the replay of traces belong here. `check/` and `explore/` decide which
+of them run. A change must keep this true: all of them take the same steps as the language, and no answer depends on the
+speed of the machine. Only `outages/` knows Kubernetes.
 """

@@ -17,6 +17,8 @@ FENCED = re.compile(r"^```.*?^```$", re.MULTILINE | re.DOTALL)
 INLINE_CODE = re.compile(r"`[^`\n]*`")
 LINK = re.compile(r"\]\((?P<target>[^)\s]+)\)")
 HEADING = re.compile(r"^#+ +(?P<title>.+)$", re.MULTILINE)
+OWN_PAGE = re.compile(r"(?<![\w/.-])(?P<file>(?:docs|tests|benchmarks)/[\w/-]+\.(?:md|py))(?:#(?P<anchor>[\w-]+))?")
+"""A page or a test of this project. The same words inside an address are somebody else's."""
 
 
 def pages(checkout: Checkout) -> list[Path]:
@@ -80,6 +82,42 @@ def test_links_lead_somewhere(checkout: Checkout) -> None:
     ]
 
     assert broken == []
+
+
+def missing_pages(checkout: Checkout, text: str) -> list[str]:
+    """Return the pages, headings and tests that a text names, and that do not exist."""
+    named = ((match, checkout.root / match["file"]) for match in OWN_PAGE.finditer(text))
+    return [
+        match[0]
+        for match, file in named
+        if not file.is_file() or (match["anchor"] and match["anchor"] not in anchors(file))
+    ]
+
+
+@pytest.mark.slow
+def test_pages_that_the_source_names_exist(checkout: Checkout) -> None:
+    """Every page, heading and test that a docstring, a comment or a message names is in the checkout."""
+    broken = [
+        f"{checkout.show(path)} -> {page}"
+        for path in checkout.modules().values()
+        for page in missing_pages(checkout, path.read_text(encoding="utf-8"))
+    ]
+
+    assert broken == []
+
+
+@pytest.mark.parametrize(
+    ("text", "missing"),
+    [
+        ("See docs/architecture.md#engines, and tests/README.md.", []),
+        ("See docs/adr/gone.md.", ["docs/adr/gone.md"]),
+        ("See docs/architecture.md#gone.", ["docs/architecture.md#gone"]),
+        ("Source: https://example.org/docs/gone.md", []),
+    ],
+)
+def test_missing_pages_are_found(checkout: Checkout, text: str, missing: list[str]) -> None:
+    """A page or a heading that is gone is reported, and a page of another project is not."""
+    assert missing_pages(checkout, text) == missing
 
 
 @pytest.mark.slow

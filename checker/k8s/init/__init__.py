@@ -1,1 +1,1 @@
-"""What `clusterproof init` writes and prints."""
+"""Tries the sources that `clusterproof init` proposes, and makes its check file, its workflow and its summary."""

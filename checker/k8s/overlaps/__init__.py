@@ -1,4 +1,4 @@
-"""Overlaps: the outages that need two events, such as a rollout during a drain.
+"""Finds the outages that need two events, such as a rollout during a drain, for `explore --overlaps`.
 
 Each application is simulated as in a drill, and a second event starts in each wait of the first (`sweep.py`).
 `judging.py` keeps the pairs that a change can prevent. Only these and the pairs that were not tried decide the exit

@@ -1,1 +1,1 @@
-"""Reads the check files, arguments and live clusters that name what is to be checked."""
+"""Fetches what a request names: check files, the arguments of tests, rendered sources, revisions and `--live`."""

@@ -1,4 +1,4 @@
-"""Prepares a cluster for a search: `constants/` has what never changes, and `initial/` the states to begin in.
+"""Prepares manifests for a search: their workloads and pools, the `constants/`, and the `initial/` states.
 
 A change must keep this true: an initial state is left out only if an equivalent one stays, or the verdict says so.
 """

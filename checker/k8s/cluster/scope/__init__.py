@@ -1,1 +1,1 @@
-"""What may happen to a cluster: its settings, faults and user actions."""
+"""Turns the settings, faults and user actions of a request into the `Scope` of the model."""

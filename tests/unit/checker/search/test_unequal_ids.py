@@ -7,7 +7,7 @@ from typing import Any
 
 import pytest
 from support.harness.effort import for_drawn, minimum
-from unit.crews import (
+from unit.checker.search.crews import (
     HAND_OVER,
     Member,
     Rule,
