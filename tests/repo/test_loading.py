@@ -92,6 +92,7 @@ def test_a_property_may_have_the_name_of_an_event(tmp_path: Path) -> None:
     (tmp_path / "counter.py").write_text(COUNTER.replace("stays_small", "rollout"))
 
     assert loaded_by(command_program("check counter.py:system --accept rollout", 0), tmp_path) & OF_KUBERNETES == set()
+    loaded_by(command_program("check counter.py:system --accept rollout<=60s", 0), tmp_path)  # as 0.8 asked for
 
 
 @pytest.mark.slow

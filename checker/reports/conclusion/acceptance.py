@@ -9,6 +9,7 @@ from __future__ import annotations
 
 from collections.abc import Callable, Collection, Iterable, Iterator, Sequence
 from datetime import date
+from functools import partial
 from math import inf
 from typing import Any
 
@@ -103,22 +104,24 @@ def unknown_objects(accepted: Iterable[Accepted], objects: Collection[str]) -> l
 def accepted_by(
     request: Request,
     written: Sequence[Any],
-    known: Callable[[str], DrillNames],
+    known: Callable[[], DrillNames],
     own: Collection[str] = (),
     *,
     is_check: bool = False,
+    is_cluster: bool = True,
 ) -> list[Accepted]:
     """Everything that the user accepts. Raises UsageError with the place of an invalid entry.
 
     written: the objects of the manifests, which may have the annotation.
-    known: is called with the name in each entry.
+    known: is called only for an entry that needs these names, because it loads the model.
     own: the properties of the user's own system.
     """
+    parse = partial(_parse, known=known, own=own, is_cluster=is_cluster)
     drill = request.drill.accept if request.drill else ()
     in_file, in_drill = request.place("accept"), request.place("drill", "accept")
     # Drills and checks share annotations and files. What is written only for a drill needs a duration.
-    found = [_parse(text, in_file or "--accept", known, own, is_check or bool(in_file)) for text in request.accept]
-    found += [_parse(text, in_drill or "--accept", known, own, may_be_cell=False) for text in drill]
+    found = [parse(text, in_file or "--accept", may_be_cell=is_check or bool(in_file)) for text in request.accept]
+    found += [parse(text, in_drill or "--accept", may_be_cell=False) for text in drill]
     names = [*map(name_of, written)] if found else []
     found = [evolve(each, about=about) for each in found for about in _full_names(each.about, names)]
     for each in written:
@@ -126,7 +129,7 @@ def accepted_by(
         place = Place.of(source.file, source.line, shown_as=f"{source}: {ANNOTATION}")
         for text in each.metadata.annotations.get(ANNOTATION, "").splitlines():
             if text.strip():
-                found.append(evolve(_parse(text, place, known, own), about=name_of(each)))
+                found.append(evolve(parse(text, place, may_be_cell=True), about=name_of(each)))
     return found
 
 
@@ -136,18 +139,19 @@ def _full_names(about: str, names: Sequence[str]) -> Sequence[str]:
 
 
 def _parse(
-    text: str, place: str, known_for: Callable[[str], DrillNames], own: Collection[str], may_be_cell: bool = True
+    text: str, place: str, *, known: Callable[[], DrillNames], own: Collection[str], is_cluster: bool, may_be_cell: bool
 ) -> Accepted:
     what, _, reason = text.partition(" because ")
     what, _, until = what.partition(" until ")
     before, sign, length = what.partition("<=")
     about, colon, name = before.rpartition(":")
     about, name = about.strip(), name.strip()
-    known = known_for(name)
-    events = (*known.events, OVERLAP, ANY)
+    is_of_specification = name in own and not is_cluster and not sign
+    names = DrillNames(events=(), rules=()) if is_of_specification else known()
+    events = (*names.events, OVERLAP, ANY)
     if name not in own:
-        _refuse_unknown(name, dict.fromkeys((*events, *own, *_properties(), *known.rules, *ACCEPTABLE)), place)
-    is_for_cells = may_be_cell and name in known.columns and not sign
+        _refuse_unknown(name, dict.fromkeys((*events, *own, *_properties(), *names.rules, *ACCEPTABLE)), place)
+    is_for_cells = may_be_cell and name in names.columns and not sign
     if (name in events and not length.strip() and not is_for_cells) or (colon and not about):
         raise UsageError.at(place, f"{text!r} is not EVENT<=DURATION; write for example worker-lost<=60s")
     if sign and name not in events:

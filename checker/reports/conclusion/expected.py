@@ -157,9 +157,4 @@ def expected_findings(
 def accepted_of(subject: Subject, known: Callable[[], DrillNames]) -> list[Accepted]:
     """The findings that the user accepts. Raises UsageError."""
     own = [prop.name for prop in subject.system.properties]
-
-    def known_for(name: str) -> DrillNames:
-        """A specification need not load Kubernetes to accept one of its own properties."""
-        return DrillNames(events=(), rules=()) if name in own and not subject.is_cluster else known()
-
-    return accepted_by(subject.request, objects_of(subject), known_for, own, is_check=True)
+    return accepted_by(subject.request, objects_of(subject), known, own, is_check=True, is_cluster=subject.is_cluster)
