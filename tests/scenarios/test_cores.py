@@ -17,7 +17,9 @@ import sys
 from clusterproof.checker.search.processes import tasks as processes
 from clusterproof.checker.cli import main
 from clusterproof.checker.k8s.recovery import proving
+from clusterproof.checker.reports.terminal import progress
 
+progress.PATIENCE_SECONDS = float("inf")  # or a slow machine says on standard error what is refuted so far
 proving.GROUPS_PER_PROCESS = 1  # so that other processes simulate even these few
 FILES = {"--json": "result.json", "--html": "page.html", "--sarif": "result.sarif", "--junit": "result.xml"}
 

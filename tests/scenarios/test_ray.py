@@ -138,7 +138,7 @@ def test_nothing_to_send(nodes):
 def test_ctrl_c(nodes, groups):
     """The progress of the nodes is shown, and after Ctrl-C they return what they have found."""
     check = start(nodes, *groups, *ENDLESS, "--ray=auto", before="progress.QUIET_SECONDS = 0")
-    assert any("states found" in line for line in check.stderr)
+    assert any(re.search(r": [1-9][\d,]* states found", line) for line in check.stderr)  # a slow node has none at first
     check.send_signal(signal.SIGINT)
     result, said = ended(check)
 
