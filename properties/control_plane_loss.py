@@ -38,7 +38,7 @@ SURVIVE = "running-workloads-survive-control-plane-loss"
 NO_WRITE = "no-write-while-control-plane-down"
 
 
-def _is_degraded(c: Cluster) -> bool:
+def is_degraded(c: Cluster) -> bool:
     """Whether an API server or an etcd member is down. With only one of each, nothing answers then."""
     parts = (s for s, fixed in c.scope.static_pods.items() if fixed.component in (ETCD, APISERVER))
     return not all(c.static_pods[s].running for s in parts)
@@ -57,7 +57,7 @@ def containers_keep_running(before: Cluster, after: Cluster, by: StepInfo, p: Po
     """
     if p in after.scope.api_clients and not apiserver.is_serving(after):
         yield from _does_without_api_server(before, after, by, p)
-    if not _is_degraded(before) or not runs(before, p):
+    if not is_degraded(before) or not runs(before, p):
         return
     if p in after.scope.ending_pods and (k := after.containers.get(p)) and k.state is ContainerState.COMPLETED:
         return
@@ -121,7 +121,7 @@ def exited_containers_come_back(c: Cluster, p: PodId) -> Whenever:
 @ignores_names
 def proxies_keep_their_rules(before: Cluster, after: Cluster, by: StepInfo, n: NodeId, s: ServiceId) -> Claims:
     """While the control plane is down, kube-proxy adds no endpoint that it did not know before."""
-    if _is_degraded(before):
+    if is_degraded(before):
         informed = by.component != "kube-proxy" or apiserver.is_serving(before)
         new = () if informed else tuple(p for p in after.proxies[n].rules[s] if p not in before.proxies[n].rules[s])
         yield claim(not new, "without a control plane a proxy programs no new endpoint", n, *new)
@@ -135,7 +135,7 @@ def unwritten(before: Cluster, after: Cluster, identity: str, stored: Callable[[
 
     stored: gives the part of the object that is in the store.
     """
-    if _is_degraded(before) and not etcd.starts_new_store(before, after):
+    if is_degraded(before) and not etcd.starts_new_store(before, after):
         says = "nothing in the store changes while apiserver or etcd is down"
         yield claim(stored(before) == stored(after) or apiserver.is_serving(before), says, identity)
 

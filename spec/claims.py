@@ -170,6 +170,11 @@ class Property(Generic[S_contra]):
     """The same, for a reason that only the search reveals."""
     untested: str = ""
     """Why no step of the system puts the property to the test. It is then reported as not tested instead of PROVED."""
+    without_fairness: tuple[str, ...] = ()
+    """For the kind "leads_to": actions, as `component.action`, that count as unfair for this property alone.
+
+    It then has to hold in the runs that never take them, too. They must not be urgent.
+    """
     _hints: dict[str, Any] | None = field(init=False, default=None, repr=False)
 
     @property

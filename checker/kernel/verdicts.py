@@ -131,7 +131,8 @@ class Verdicts:
         def allows(edge: Edge) -> bool:  # a run breaks the promise of an abstract system if no step keeps it
             return self._allows(edge) and not edge.step.is_idle and (prop.kept_by is None or obligation in edge.false)
 
-        promises = _promises(self.graph.semantics, {edge.step.call for node in stays for edge in node.edges})
+        calls = {edge.step.call for node in stays for edge in node.edges}
+        promises = _promises(self.graph.semantics, {e for e in calls if str(e.action) not in prop.without_fairness})
         wanted = set(visits)
         for cycle, takes in self._cycles_in_time(stays, allows, promises):
             for node in filter(wanted.__contains__, cycle):

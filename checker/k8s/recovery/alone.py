@@ -79,8 +79,7 @@ def played_alone(
         for move, starts_late in product(moves, player.late_starts):
             if not may_play(question):
                 break
-            judges_steps = asks_more or question.effects.stops_the_control_plane
-            found = simulation.broken_by(Scenario((move,), starts_late=starts_late), known, judges_steps=judges_steps)
+            found = simulation.broken_by(Scenario((move,), starts_late=starts_late), known, judges_steps=asks_more)
             if waiting is not None:
                 waiting += waiting_cells(plan, group, question, simulation.needed_excuses)
             known.update(each.instance.key for each in found)

@@ -21,11 +21,11 @@ from clusterproof.checker.search.shared.answers import Counterexample
 from clusterproof.checker.search.shared.breadth_first import Path
 from clusterproof.checker.search.shared.monitor import LIVENESS
 from clusterproof.checker.search.simulator import Simulator
-from clusterproof.checker.search.simulator.records import StepLimitError
+from clusterproof.checker.search.simulator.records import StepLimitError, Taken
 from clusterproof.checker.search.simulator.tasks import draw
 from clusterproof.checker.search.simulator.traces import Rows
 from clusterproof.checker.search.walks.context import WalkContext
-from clusterproof.checker.search.walks.fair_suffix import liveness_violations
+from clusterproof.checker.search.walks.fair_suffix import liveness_violations, violations_without_fairness
 from clusterproof.checker.search.walks.long_timers import safety_violations
 from clusterproof.claims import RESPONSES, Property
 from clusterproof.data_classes import frozen
@@ -36,8 +36,7 @@ from clusterproof.models.kubernetes.one_way_needs import CREATIONS
 from clusterproof.models.kubernetes.setup.initial.pod_pools import pod_pools
 from clusterproof.models.kubernetes.state import Cluster, DrainState
 from clusterproof.models.kubernetes.state.names import NodeId, PodId
-from clusterproof.runtime.compiled import Compiled
-from clusterproof.runtime.instances import PropertyInstance
+from clusterproof.properties.control_plane_loss import is_degraded
 from clusterproof.runtime.records import hints_of_fields
 
 MIN_INSTANTS, INSTANTS_PER_POD = 40, 8
@@ -125,6 +124,10 @@ class ScenarioPlayer(Simulator[Cluster]):
         self._patience = MIN_INSTANTS + INSTANTS_PER_POD * len(first.pods)
         self.max_steps = MIN_STEPS + STEPS_PER_POD * len(first.pods)
         self.prefer, self.on_step = self._preferred_node, self._note_step
+        self._is_in_outage = False
+        self._outage_end = 0
+        """The length of the history when the control plane last came back."""
+        self.follow(is_degraded, self._note_outage)
         self.recording = True
         self.settle()
         self._start = self.mark()
@@ -170,6 +173,7 @@ class ScenarioPlayer(Simulator[Cluster]):
         self._scenario, self.seed, self._wanted.nodes = scenario, scenario.order, scenario.nodes
         self._priorities, self._taken, self.made = {}, Counter(), []
         self.rewind()
+        self._outage_end = 0
         try:
             if scenario.starts_late:
                 self._wait(self._patience)
@@ -276,6 +280,11 @@ class ScenarioPlayer(Simulator[Cluster]):
             self._taken[action, arguments] += 1
             self._priorities.pop((action, arguments), None)
 
+    def _note_outage(self, is_in_outage: bool) -> None:
+        if self._is_in_outage and not is_in_outage:
+            self._outage_end = len(self.history)
+        self._is_in_outage = is_in_outage
+
     def _preferred_node(self, action: Action[Any], arguments: tuple[Any, ...], options: Sequence[Any]) -> Any:
         """A wanted node, or else the one with the fewest pods."""
         if self.seed or action is not scheduler.bind:
@@ -285,11 +294,27 @@ class ScenarioPlayer(Simulator[Cluster]):
         pods = Counter(pod.node for pod in self.state.pods.values())
         return min(options, key=pods.__getitem__)
 
-    def counterexamples(self, compiled: Compiled, instances: Sequence[PropertyInstance]) -> list[Counterexample]:
+    @property
+    def had_outage(self) -> bool:
+        """Whether the control plane has lacked a part during the last scenario."""
+        return self._is_in_outage or self._outage_end > 0
+
+    def counterexamples(self, context: WalkContext) -> list[Counterexample]:
         """What the last scenario breaks of some properties. Raises ReplayError for a step that a check cannot take."""
-        rows = Rows(compiled)
-        rows.rows = compiled.rows_of(self.system.initial_states)
-        rows.follow(self.history, self.now)
-        path, context = rows.path(), WalkContext(compiled, instances, lambda: None)
-        start = Path(steps=(), rows=path.rows[:1])
+        path = self._path(context, self.history, self.now)
+        start, instances = Path(steps=(), rows=path.rows[:1]), context.property_instances
         return [*safety_violations(context, path, instances), *liveness_violations(context, start, path)]
+
+    def counterexamples_in_outages(self, context: WalkContext) -> list[Counterexample]:
+        """The same for a scenario that ends well. The steps after its last outage, which are most, are left out."""
+        if self._is_in_outage:
+            return self.counterexamples(context)
+        history = self.history[: self._outage_end]
+        path, instances = self._path(context, history, history[-1].time), context.property_instances
+        return [*safety_violations(context, path, instances), *violations_without_fairness(context, path)]
+
+    def _path(self, context: WalkContext, history: Sequence[Taken], until: int) -> Path:
+        rows = Rows(context.compiled, memo=context.memo)
+        rows.rows = context.compiled.rows_of(self.system.initial_states)
+        rows.follow(history, until)
+        return rows.path()

@@ -25,8 +25,10 @@ from clusterproof.checker.search.replay.replay import ReplayError
 from clusterproof.checker.search.shared.answers import Counterexample, EngineAnswer
 from clusterproof.checker.search.simulator import LimitError
 from clusterproof.checker.search.simulator.records import OwnActionError, StepLimitError
+from clusterproof.checker.search.walks.context import WalkContext
 from clusterproof.data_classes import define
 from clusterproof.excuses import Excuse
+from clusterproof.properties.control_plane_loss import SURVIVE
 from clusterproof.properties.needed_excuses import needed_excuses
 from clusterproof.runtime.compiled import Compiled
 from clusterproof.runtime.instances import PropertyInstance
@@ -55,6 +57,7 @@ class Simulation:
     """The workloads that still wait for a lost worker at the end of the last scenario. No repair brings one back."""
     _player: ScenarioPlayer | None = field(init=False, default=None)
     _compiled: Compiled | None = field(init=False, default=None)
+    _context: WalkContext | None = field(init=False, default=None)
 
     @property
     def steps(self) -> int:
@@ -72,6 +75,23 @@ class Simulation:
         """The properties in scope, for each of their objects."""
         return Obligations.of(self.compiled, None).open
 
+    @cached_property
+    def _of_outages(self) -> Sequence[PropertyInstance]:
+        """Those that a run can break during an outage of the control plane, although it ends well."""
+        if all(each.name != SURVIVE for each in self.subject.system.properties):
+            return ()  # without compiling the system
+        return [each for each in self.open_instances if each.prop.name == SURVIVE]
+
+    def _context_for(self, instances: Sequence[PropertyInstance]) -> WalkContext:
+        """The context in which a scenario is judged. Scenarios share its caches, because most of their steps recur."""
+        if self._context is None:
+            self._context = WalkContext(self.compiled, instances)
+        else:
+            self._context.property_instances = instances
+            self._context.trim_caches()
+            self._context.reset()
+        return self._context
+
     def player(self) -> ScenarioPlayer:
         """The simulator that begins in the first initial state."""
         self._player = self._player or ScenarioPlayer(self.subject.system)
@@ -83,15 +103,17 @@ class Simulation:
         """Play a scenario, and return its counterexamples.
 
         known: the properties that need no further one.
-        judges_steps: also judge a run that ends well. That takes several times as long.
+        judges_steps: judge all steps of a run that ends well, and not only its outages. That takes much longer.
         """
         started, found = work_clock.now(), []
         self.needed_excuses = {}
         try:
             player = self.player()
             if player.play(scenario) or judges_steps:
-                instances = [each for each in self.open_instances if each.key not in known]
-                found = player.counterexamples(self.compiled, instances) if instances else []
+                if instances := [each for each in self.open_instances if each.key not in known]:
+                    found = player.counterexamples(self._context_for(instances))
+            elif player.had_outage and (instances := [each for each in self._of_outages if each.key not in known]):
+                found = player.counterexamples_in_outages(self._context_for(instances))
         except (LimitError, ReplayError) as error:
             self.failure = f"a simulated run has no answer: {error}"
             if isinstance(error, OwnActionError):

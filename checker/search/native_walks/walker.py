@@ -37,7 +37,7 @@ from clusterproof.checker.search.native_walks.loop import BEGIN, RESTART, go_on
 from clusterproof.checker.search.native_walks.paths import continued, labelled, step_between, visited_path
 from clusterproof.checker.search.native_walks.tables import KEY, RANDOM_LIMIT, VALUE, Table, new_table, size_of
 from clusterproof.checker.search.native_walks.watching import exclude, has
-from clusterproof.checker.search.shared.answers import Counterexample
+from clusterproof.checker.search.shared.answers import Counterexample, unfair_for
 from clusterproof.checker.search.shared.breadth_first import Path
 from clusterproof.checker.search.shared.monitor import LIVENESS, NO_DEADLOCK
 from clusterproof.checker.search.walks.context import WalkContext
@@ -75,12 +75,16 @@ class NativeWalks:
     _config: SwarmConfig | None = field(init=False, default=None)
     _open_endings: list[PropertyStatus] = field(init=False, factory=list)
     """The liveness properties that are neither violated nor in error."""
+    _unfair: set[int] = field(init=False)
+    """The instances in the `without_fairness` of any property."""
     _found: list[Counterexample] = field(init=False, factory=list)
     _marks: list[str] = field(init=False, factory=list)
 
     def __attrs_post_init__(self) -> None:
         self.learner, self._hashes = Learner(self.context), new_table(VALUE + 1)
         self._value_hashes = ValueHashes(self.context.compiled.schema)
+        properties = {each.prop for each in self.context.property_instances}
+        self._unfair = {number for each in properties for number in unfair_for(self.context.compiled, each)}
         self.begin_round()
 
     def begin_round(self) -> None:
@@ -242,7 +246,7 @@ class NativeWalks:
         for status in self._open_endings:
             if status.kind != "promise":
                 status.note_ending()
-        if not at[SUSPECT]:
+        if not at[SUSPECT] and not self._has_relied_on_fairness():
             return
         walked = self._path(at[SUFFIX])
         entries = range(at[SUFFIX] + 1, size_of(trail.states) + 1)
@@ -251,6 +255,13 @@ class NativeWalks:
         for found in liveness_violations(context, walked, suffix):
             self._found.append(attrs.evolve(found, path=labelled(context, found.path)))
             self._stop_judging(context.monitor.statuses[context.property_instances.index(found.instance)])
+
+    def _has_relied_on_fairness(self) -> bool:
+        """Whether the suffix has taken a step that some property must do without. The loop does not know these."""
+        trail = self.walk.trail.states
+        return bool(self._unfair) and not self._unfair.isdisjoint(
+            trail[self._at[SUFFIX] + 1 : size_of(trail) + 1, INSTANCE].tolist()
+        )
 
     def _path(self, last: int) -> Path:
         """The path from an initial state to an entry of the trail, without labels."""

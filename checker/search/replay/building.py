@@ -327,9 +327,7 @@ class _TraceBuilder:
         """Add notes on actions that lack fairness, and the system's own explanation."""
         free = {one.label for one in self.found.starved if one.fairness is None}
         unpromised = [one for one in self.compiled.instances if one.number in free and not one.fault]
-        reasons = ("it is not declared fair", "it is promised only together with other actions")
-        because = ((one, reasons[self.compiled.is_fair(one)]) for one in unpromised)
-        notes = [*why.notes, *(f"{one} may never happen, as {reason}" for one, reason in because)]
+        notes = [*why.notes, *(f"{one} may never happen, as {self._why_unpromised(one)}" for one in unpromised)]
         notes += (
             f"{one} may never choose {label}, as parameters are fair, and choices are not"
             for one, label in self._never_chosen()
@@ -361,6 +359,13 @@ class _TraceBuilder:
             codes=diagnosis.codes,
             failure=diagnosis.failure,
         )
+
+    def _why_unpromised(self, instance: Instance) -> str:
+        if str(instance.action) in self.found.instance.prop.without_fairness:
+            return "this property must not rely on it"
+        if self.compiled.is_fair(instance):
+            return "it is promised only together with other actions"
+        return "it is not declared fair"
 
     def _find_blame(self) -> Blame | None:
         """Only a cluster needs this, because other traces show every step with all its changes."""

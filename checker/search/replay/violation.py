@@ -53,7 +53,7 @@ def judged_at_the_end(compiled: Compiled, judge: JudgeFunction, about: PropertyI
 
 def _require_fairness(compiled: Compiled, found: Counterexample) -> None:
     """Raise ReplayError if the loop is not fair."""
-    if labels := unfair_to(compiled, found, fairness_of(compiled)):
+    if labels := unfair_to(compiled, found, fairness_of(compiled, found.instance.prop)):
         name = next(str(each) for each in compiled.promised if each.number == labels.bit_length() - 1)
         raise ReplayError(f"the loop is not fair: {name} never happens")
     if SlowSteps(compiled).stalls(found):

@@ -23,7 +23,7 @@ from clusterproof.checker.search.shared.fixed_claims import MAY_CLAIM_MORE
 from clusterproof.checker.search.shared.growth import growing_field
 from clusterproof.checker.search.shared.monitor import LIVENESS, Finding
 from clusterproof.checker.search.shared.rows import ListedRows, Rows
-from clusterproof.claims import RESPONSES
+from clusterproof.claims import RESPONSES, Property
 from clusterproof.data_classes import frozen
 from clusterproof.errors import ImpureError, UnsupportedStep, UserCodeError
 from clusterproof.fairness import Fairness
@@ -102,7 +102,7 @@ class EngineRun(SearchCounts):
     pauses: Rows | None = field(default=None, repr=False)
     """The states in which time passes."""
     turns: Rows | None = field(default=None, repr=False)
-    """The states in which an action with last=True runs."""
+    """The states in which an action with last=True runs, or a run ends for a property with `without_fairness`."""
     postponed: bool = False
     """Whether some actions ran last: see engines/partial_order."""
     possible_marks: frozenset[str] = frozenset()
@@ -310,10 +310,22 @@ def statement_of(instance: PropertyInstance) -> str:
     return instance.prop.doc or instance.prop.name
 
 
-def fairness_of(compiled: Compiled) -> dict[int, Fairness]:
-    """The fairness of each instance, each group and the clock. Faults have none."""
-    faults = {instance.number for instance in compiled.instances if instance.fault}
-    return {each.number: each.fairness for each in compiled.promised if each.fairness and each.number not in faults}
+def fairness_of(compiled: Compiled, prop: Property[Any] | None = None) -> dict[int, Fairness]:
+    """The fairness of each instance, each group and the clock, for one property or in general. Faults have none."""
+    unfair = {instance.number for instance in compiled.instances if instance.fault}
+    if prop is not None:
+        unfair |= unfair_for(compiled, prop)
+    return {each.number: each.fairness for each in compiled.promised if each.fairness and each.number not in unfair}
+
+
+def unfair_for(compiled: Compiled, prop: Property[Any]) -> frozenset[int]:
+    """The numbers of the instances in `Property.without_fairness`."""
+    if not prop.without_fairness:
+        return frozenset()
+    instances = [each for each in compiled.instances if str(each.action) in prop.without_fairness]
+    assert prop.kind == "leads_to"
+    assert not any(each.urgent for each in instances), "time would wait for a step that never comes"
+    return frozenset(each.number for each in instances)
 
 
 def still_starved(

@@ -74,7 +74,7 @@ def undecided_deadlock(compiled: Compiled, row: str, steps: Steps) -> Undecided 
 
 def starved_by(compiled: Compiled, found: Counterexample) -> tuple[Starved, ...]:
     """The fair actions that are possible in a loop and never happen, for an execution that no search has found."""
-    rows, fairness = {*_loop(found)}, fairness_of(compiled)
+    rows, fairness = {*_loop(found)}, fairness_of(compiled, found.instance.prop)
     enabled = Counter(label for row in rows for label in _enabled(compiled, row) if label in fairness)
     starved = [Starved(label=n, fairness=fairness[n], enabled_in=enabled[n], loop_states=len(rows)) for n in enabled]
     return still_starved(compiled, sorted(starved, key=lambda one: one.label), found.path.steps[found.loop_from :])

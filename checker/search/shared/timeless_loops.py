@@ -9,6 +9,7 @@ from __future__ import annotations
 
 from collections.abc import Hashable, Iterator, Sequence
 from itertools import islice
+from typing import Any
 
 import attrs
 
@@ -17,6 +18,7 @@ from clusterproof.checker.search.shared.breadth_first import Path, StepName
 from clusterproof.checker.search.shared.endless_runs import breaks_property, starved_by, undecided_in, unfair_to
 from clusterproof.checker.search.shared.monitor import LIVENESS
 from clusterproof.checker.search.shared.slow_steps import SlowSteps
+from clusterproof.claims import Property
 from clusterproof.data_classes import define
 from clusterproof.fairness import Fairness
 from clusterproof.runtime.clock import JUMPS, LAST_SECONDS, step_length
@@ -34,9 +36,9 @@ class Tries:
     """The number of tries that ran out of steps."""
 
 
-def fairness_with_weak_clock(compiled: Compiled) -> dict[int, Fairness]:
+def fairness_with_weak_clock(compiled: Compiled, prop: Property[Any]) -> dict[int, Fairness]:
     """The fairness under which timeless loops are fair, too."""
-    return fairness_of(compiled) | {compiled.clock.number: Fairness.WEAK}
+    return fairness_of(compiled, prop) | {compiled.clock.number: Fairness.WEAK}
 
 
 def is_timeless(compiled: Compiled, found: Counterexample) -> bool:
@@ -44,13 +46,14 @@ def is_timeless(compiled: Compiled, found: Counterexample) -> bool:
     return (
         found.instance.prop.kind in LIVENESS
         and not _is_fair(compiled, found)
-        and not unfair_to(compiled, found, fairness_with_weak_clock(compiled))
+        and not unfair_to(compiled, found, fairness_with_weak_clock(compiled, found.instance.prop))
         and breaks_property(compiled, found)
     )
 
 
 def _is_fair(compiled: Compiled, found: Counterexample) -> bool:
-    return not unfair_to(compiled, found, fairness_of(compiled)) and not SlowSteps(compiled).stalls(found)
+    fairness = fairness_of(compiled, found.instance.prop)
+    return not unfair_to(compiled, found, fairness) and not SlowSteps(compiled).stalls(found)
 
 
 def with_time_passing(

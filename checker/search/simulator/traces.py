@@ -20,14 +20,18 @@ class Rows:
     began: the time of its first initial state.
     partly: the urgent actions of which the simulation has left out instances. Their steps are added after those that it
     took, and before the steps that must wait for them.
+    memo: what earlier executions of this system have evaluated.
     """
 
-    def __init__(self, compiled: Compiled, *, began: int = 0, partly: Collection[Action[Any]] = ()) -> None:
+    def __init__(
+        self, compiled: Compiled, *, began: int = 0, partly: Collection[Action[Any]] = (), memo: Memo | None = None
+    ) -> None:
         self.rows = compiled.initial_rows()[:1]
         self.steps: list[tuple[Instance, str]] = []
         self.times: list[int] = []
         """The time at which each step ended."""
-        self._compiled, self._evaluate, self._partly, self._now = compiled, Memo(compiled).evaluate, partly, began
+        self._compiled, self._partly, self._now = compiled, partly, began
+        self._evaluate = (memo or Memo(compiled)).evaluate
         self._instances = {(each.action, each.arguments): each for each in compiled.instances}
         self._left_out = [each for each in compiled.instances if each.action in partly]
 

@@ -17,12 +17,13 @@ from clusterproof.checker.search.graphs import liveness
 from clusterproof.checker.search.graphs.graph import Graph
 from clusterproof.checker.search.graphs.lasso import Goal, nearest_within
 from clusterproof.checker.search.graphs.stalling import Stalling
-from clusterproof.checker.search.shared.answers import Counterexample, lasso_of
+from clusterproof.checker.search.shared.answers import Counterexample, fairness_of, lasso_of, unfair_for
 from clusterproof.checker.search.shared.breadth_first import Path, StepName
 from clusterproof.checker.search.shared.monitor import LIVENESS, is_pending
 from clusterproof.checker.search.shared.timeless_loops import fairness_with_weak_clock, with_time_passing
 from clusterproof.checker.search.walks.context import WalkContext
 from clusterproof.checker.search.walks.enabled import Enabled
+from clusterproof.checker.search.walks.monitor import PropertyStatus
 from clusterproof.claims import RESPONSES
 from clusterproof.data_classes import define
 from clusterproof.errors import ImpureError, UserCodeError
@@ -37,18 +38,23 @@ MAX_WAITING_STEPS = 30_000
 """The most steps that a run takes to outlast a timer."""
 
 
-def fair_suffix(context: WalkContext, row: str, rng: random.Random, max_steps: int) -> Path:
+def fair_suffix(
+    context: WalkContext, row: str, rng: random.Random, max_steps: int, without: frozenset[int] = frozenset()
+) -> Path:
     """A fair path from the end of a walk.
 
     It ends in a stable state, outside the constraint, after `max_steps`, or when it only repeats its states.
+
+    without: the fair instances that it never takes.
     """
+    promised = context.promised - without
     rows, steps = [row], list[StepName]()
     enabled = context.enabled_at(row)
     taken_at = [-1] * len(context.instances)
     seen = {row}
     recurred = 0
     for now in range(max_steps):
-        found = None if context.compiled.is_beyond(row) else _fair_step(context, enabled, taken_at, rng)
+        found = None if context.compiled.is_beyond(row) else _fair_step(context, enabled, promised, taken_at, rng)
         if found is None:
             break
         step, changed = found
@@ -72,10 +78,10 @@ def waiting_steps(context: WalkContext, row: str, steps_per_second: float) -> in
 
 
 def _fair_step(
-    context: WalkContext, enabled: Enabled, taken_at: Sequence[int], rng: random.Random
+    context: WalkContext, enabled: Enabled, promised: frozenset[int], taken_at: Sequence[int], rng: random.Random
 ) -> tuple[Step, list[int]] | None:
     """The fair step that has waited longest, or else a step of the clock."""
-    for number in sorted(enabled.candidates & context.promised, key=taken_at.__getitem__):
+    for number in sorted(enabled.candidates & promised, key=taken_at.__getitem__):
         found = context.step_of(enabled, number, rng)
         if found is not None and found[0].row != enabled.row:
             return found
@@ -152,10 +158,11 @@ class SuffixGraph:
         good, given = [each.good for each in judgements], [each.given for each in judgements]
         given[0] = given[0] or pending
         context = self.context
-        found = self._lasso(instance, context.promises, good, given, context.slow_steps.on(self.rows.__getitem__))
+        fairness = fairness_of(context.compiled, instance.prop) if instance.prop.without_fairness else context.promises
+        found = self._lasso(instance, fairness, good, given, context.slow_steps.on(self.rows.__getitem__))
         if found is not None or not context.timed:
             return found
-        timeless = self._lasso(instance, fairness_with_weak_clock(context.compiled), good, given)
+        timeless = self._lasso(instance, fairness_with_weak_clock(context.compiled, instance.prop), good, given)
         if timeless is None:
             return None
         loop = instance, timeless.path.rows[timeless.loop_from :], timeless.path.steps[timeless.loop_from :]
@@ -193,12 +200,36 @@ class SuffixGraph:
 
 def liveness_violations(context: WalkContext, walked: Path, suffix: Path) -> list[Counterexample]:
     """Counterexamples for the liveness properties that a path from an initial state violates with this suffix."""
+    found = _violations_at_the_end(context, walked, suffix, context.monitor.statuses)
+    if any(each.prop.without_fairness for each in context.property_instances):
+        found += violations_without_fairness(context, walked.joined(suffix))
+    return found
+
+
+def violations_without_fairness(context: WalkContext, run: Path) -> list[Counterexample]:
+    """Counterexamples that leave a run just before a step on which a property must not rely, and never take it."""
+    found: list[Counterexample] = []
+    for status in (each for each in context.monitor.open_endings() if each.instance.prop.without_fairness):
+        unfair = unfair_for(context.compiled, status.instance.prop)
+        for number in (number for number, (taken, _) in enumerate(run.steps) if taken.number in unfair):
+            judgement = context.memo.judge(status.instance, run.rows[number])
+            if judgement.given and not judgement.good and not status.broken:
+                walked = Path(steps=run.steps[:number], rows=run.rows[: number + 1])
+                rng = random.Random(0)  # noqa: S311  (a sample, not a secret)
+                suffix = fair_suffix(context, walked.rows[-1], rng, MAX_STATES, unfair)
+                found += _violations_at_the_end(context, walked, suffix, [status])
+    return found
+
+
+def _violations_at_the_end(
+    context: WalkContext, walked: Path, suffix: Path, statuses: Iterable[PropertyStatus]
+) -> list[Counterexample]:
     at_rest = len(set(suffix.rows)) == len(suffix.rows)
     tail = suffix.rows[-1:] if at_rest else _recurring(suffix.rows)
     last = suffix.rows[-1:] if at_rest else suffix.rows[-MAX_STATES:]
     graph: SuffixGraph | None = None
     found: list[Counterexample] = []
-    for status in context.monitor.statuses:
+    for status in statuses:
         if status.kind == "promise":  # only a complete search follows the abstract system
             continue
         if status.kind not in LIVENESS or status.broken or status.error is not None:

@@ -19,6 +19,7 @@ from clusterproof.models.kubernetes.planting import PlantedAction, planted_among
 from clusterproof.models.kubernetes.state.names import NodeId
 from clusterproof.networks import Network
 from clusterproof.processes.process import Process
+from clusterproof.properties.restarts_in_outages import with_restarts_in_outages
 from clusterproof.runtime.external_inputs import is_built_in
 from clusterproof.runtime.records import types_in
 from clusterproof.system import System
@@ -66,6 +67,7 @@ def admit_added_components(system: System[Any]) -> None:
 
 def admit_own_actions(system: System[Any]) -> None:
     """Let a cluster that was built without a test's own actions have them."""
+    system.properties = with_restarts_in_outages(system.properties)
     if all(c.scope.user.has_own_components for c in system.initial_states):
         return
     system.alike = {}  # it may vouch for ids; the placements that `exchanged` omits are restored by the check

@@ -23,7 +23,10 @@ T = TypeVar("T")
 MAX_MOVES = 4
 """The most events of a mix. Rollouts that begin together count as one."""
 PLANNED_WEIGHT = 3
-"""Rollouts and drains get this many further chances, because they replace pods."""
+"""Rollouts and drains get this many further chances, because they replace pods and so show the flaws of manifests.
+
+The bug of a test's own action may need any two events, so they then get none.
+"""
 INSTANTS, STEPS = (None, None, 0, 0, 0, 1, 2, 4), (0, 0, 2, 4, 8, 12, 16, 32)
 """The delays after a move."""
 MOSTLY = (True, True, True, False)
@@ -83,7 +86,8 @@ def _next_moves(pick: Pick, start: Start, questions: Sequence[Question], aims: S
     """One move, or rollouts that begin together, as in `helm upgrade`."""
     kinds = [*{each.start: each for each in questions}.values()]
     planned = [each for each in kinds if each.effects.rolls_out or each.effects.drains]
-    options: list[Question | Action[Any]] = [*planned * PLANNED_WEIGHT, *kinds, *start.named_actions]
+    weight = 0 if start.has_own_actions else PLANNED_WEIGHT
+    options: list[Question | Action[Any]] = [*planned * weight, *kinds, *start.named_actions]
     if isinstance(kind := pick(options), Action):
         return [Move(kind, pick(range(TARGETS)))]
     if not kind.effects.rolls_out:

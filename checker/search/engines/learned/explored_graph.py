@@ -53,7 +53,7 @@ class ExploredGraph:
         If states were merged, raises UnreachedLoopError, TooManyStatesError or SpecError when they cannot decide the
         property.
         """
-        graph, fairness = self.graph, fairness_of(self.search.compiled)
+        graph, fairness = self.graph, fairness_of(self.search.compiled, finding.instance.prop)
         good, given = self._good(finding), self._given(finding) if finding.kind in RESPONSES else None
         stalling = self._stalling and evolve(self._stalling, on_discard=finding.note_discarded_loop)
         if self.search.orbits is not None and self.search.classes is not None:
@@ -100,7 +100,7 @@ class ExploredGraph:
         if findings[0].kind == "leads_to":
             pending = [self._given(finding) & (1 - self._good(finding)) for finding in findings]
             given = np.max(pending, axis=0)
-        fairness = fairness_of(self.search.compiled)
+        fairness = fairness_of(self.search.compiled, findings[0].instance.prop)
         return quotient_liveness.may_be_violated(findings[0].kind, self.graph, fairness, good, given)
 
     def ends(self, rows: KeptRows) -> Rows | None:
@@ -114,9 +114,12 @@ class ExploredGraph:
         return rows.chosen(self._has_edge([self.search.compiled.clock.number]))
 
     def turns(self, rows: KeptRows) -> Rows:
-        """The states among all `rows` in which an action with `last=True` runs."""
-        instances = self.search.compiled.instances
-        return rows.chosen(self._has_edge(each.number for each in instances if each.last and not each.queued))
+        """The states among all `rows` in which an action with `last=True` runs, or a run ends for one property."""
+        compiled = self.search.compiled
+        found = self._has_edge(each.number for each in compiled.instances if each.last and not each.queued)
+        for prop in (each for each in compiled.system.properties if each.without_fairness):
+            found |= ~self._has_edge(fairness_of(compiled, prop))
+        return rows.chosen(found)
 
     def _has_edge(self, labels: Iterable[int]) -> NDArray[np.bool_]:
         """The mask of the states that have an edge with one of these labels."""

@@ -26,7 +26,6 @@ from clusterproof.checker.search.shared.monitor import Finding, JudgeFunction, M
 from clusterproof.checker.search.shared.options import Options
 from clusterproof.checker.search.shared.rows import ListedRows
 from clusterproof.checker.search.shared.slow_steps import SlowSteps
-from clusterproof.fairness import Fairness
 from clusterproof.runtime.compiled import Compiled
 from clusterproof.runtime.instances import PropertyInstance
 
@@ -48,7 +47,7 @@ def run(compiled: Compiled, properties: Sequence[PropertyInstance], options: Opt
         if memo is not None:
             memo.max_calls = None  # it bounds only the search
         stalling = SlowSteps(compiled, lambda: options.is_late).on(search.rows.__getitem__)
-        found = answers(search, findings, partial(_find_loop, search, fairness_of(compiled), judge, stalling))
+        found = answers(search, findings, partial(_find_loop, search, judge, stalling))
     finally:
         compiled.evaluate_with, compiled.enabled_with, compiled.judge_with = before
     rows = ListedRows([row for row in search.rows if row])
@@ -57,10 +56,10 @@ def run(compiled: Compiled, properties: Sequence[PropertyInstance], options: Opt
 
 
 def _find_loop(
-    search: Search, fairness: dict[int, Fairness], judge: JudgeFunction, stalling: Stalling | None, finding: Finding
+    search: Search, judge: JudgeFunction, stalling: Stalling | None, finding: Finding
 ) -> liveness.FairLoop | None:
     """A fair run that breaks a liveness property, if the graph has one."""
-    graph = search.graph
+    graph, fairness = search.graph, fairness_of(search.compiled, finding.instance.prop)
     if graph is None:
         raise AssertionError("a liveness property needs the graph")
     stalling = stalling and evolve(stalling, on_discard=finding.note_discarded_loop)
