@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 import re
-from collections.abc import Iterable
+from collections.abc import Iterable, Iterator
 
 from attrs import evolve
 
@@ -28,9 +28,15 @@ from clusterproof.checker.results.trace import Trace, TraceStep
 from clusterproof.wording import limited
 
 API_SERVER = "kube-apiserver"
-# A diagram with more messages is unreadable.
+# A diagram with more messages or lanes is unreadable.
 MAX_MESSAGES = 25
+MAX_LANES = 9
 MAX_LINES = 6
+# Mermaid moves lanes apart until the longest line fits, and a pull request shrinks the result to about 800 pixels.
+LANE_LETTERS, MIN_LETTERS, MAX_LETTERS = 14, 32, 64
+LANE_PIXELS, MIN_GAP_PIXELS, WIDE_NOTE_PIXELS = 90, 10, 500
+_WORD = re.compile(r"\s*\S+")
+_PART_OF_WORD = re.compile(r"(?<=[-_(/,=])|(?=[.\[])")
 _SAFE = re.compile(r"[^A-Za-z0-9 _.,/()='*+\[\]-]")
 _WORD_END = re.compile(r"\b([eE])(?=nd\b)", re.IGNORECASE)
 _RED_BACKGROUND = "rect rgb(253, 226, 226)"
@@ -39,7 +45,7 @@ _RED_BACKGROUND = "rect rgb(253, 226, 226)"
 class SequenceDiagram:
     """Builds a Mermaid sequence diagram: lanes, messages between them, and notes.
 
-    Lanes appear in the order of their first use. Text is escaped only here.
+    Lanes appear in the order of their first use. Text is wrapped and escaped only here.
     """
 
     def __init__(self) -> None:
@@ -53,17 +59,20 @@ class SequenceDiagram:
 
     def message(self, source: str, target: str, lines: Iterable[str], arrow: str = "->>") -> None:
         """Draw an arrow from lane to lane. arrow: its shape, in Mermaid's notation."""
-        self._add(f"{self.lane(source)}{arrow}{self.lane(target)}: {_text(lines)}")
+        ends = f"{self.lane(source)}{arrow}{self.lane(target)}"
+        distance = abs([*self._lanes].index(source) - [*self._lanes].index(target))
+        room = distance * max(LANE_LETTERS, MAX_LETTERS // max(1, len(self._lanes) - 1))
+        self._add(f"{ends}: {_text(lines, min(max(MIN_LETTERS, room), MAX_LETTERS))}")
 
     def note(self, lane: str, lines: Iterable[str]) -> None:
         """Write a note over a lane."""
-        self._add(f"Note over {self.lane(lane)}: {_text(lines)}")
+        self._add(f"Note over {self.lane(lane)}: {_text(lines, MIN_LETTERS)}")
 
     def note_over_all(self, lines: Iterable[str]) -> None:
         """Write a note over all lanes so far."""
         lanes = [*self._lanes.values()] or [self.lane("system")]
         across = lanes[0] if len(lanes) == 1 else f"{lanes[0]},{lanes[-1]}"
-        self._add(f"Note over {across}: {_text(lines)}")
+        self._add(f"Note over {across}: {_text(lines, MAX_LETTERS)}")
 
     def begin(self, block: str) -> None:
         """Open a block around the next steps, such as a loop. block: in Mermaid's notation, and not escaped."""
@@ -76,24 +85,26 @@ class SequenceDiagram:
         self._add("end")
 
     def __str__(self) -> str:
-        lanes = [f"    participant {key} as {escaped(name) or '-'}" for name, key in self._lanes.items()]
-        return "\n".join(["sequenceDiagram", *lanes, *self._body]) + "\n"
+        lanes = [f"    participant {key} as {_text([name], LANE_LETTERS)}" for name, key in self._lanes.items()]
+        # A note over several lanes does not grow with its text, so few lanes stand further apart.
+        gap = max(MIN_GAP_PIXELS, (WIDE_NOTE_PIXELS + LANE_PIXELS) // max(2, len(lanes)) - LANE_PIXELS)
+        sizes = {"width": LANE_PIXELS, "actorMargin": gap, "diagramMarginX": MIN_GAP_PIXELS}
+        settings = f"    %%{{init: {{'sequence': {sizes}}}}}%%"
+        return "\n".join(["sequenceDiagram", settings, *lanes, *self._body]) + "\n"
 
     def _add(self, line: str) -> None:
         self._body.append("    " * (self._depth + 1) + line)
 
 
 def sequence_diagram(trace: Trace) -> str:
-    """Draw a trace as a Mermaid sequence diagram.
+    """Draw the steps of a trace as a Mermaid sequence diagram.
 
     The messages of a network are arrows between processes. Without any, a step that changes an API object is a message
     to the API server, any other one a note over its own lane.
     """
     diagram = SequenceDiagram()
-    for lane in lanes_of(trace, trace.steps) if trace.messages else [step.lane for step in trace.steps]:
+    for lane in _lanes(trace):
         diagram.lane(lane)
-    if not trace.messages and any(map(is_api_object, (change for step in trace.steps for change in step.changes))):
-        diagram.lane(API_SERVER)
     diagram.note_over_all([title(trace), *trace.initial])
     repeated = loop_steps(trace)
     for number in range(1, len(trace.steps) + 1):
@@ -109,6 +120,13 @@ def sequence_diagram(trace: Trace) -> str:
     if last := _last_lines(trace):
         diagram.note_over_all(last)
     return str(diagram)
+
+
+def _lanes(trace: Trace) -> list[str]:
+    if trace.messages:
+        return [*lanes_of(trace, trace.steps)]
+    has_requests = any(is_api_object(change) for step in trace.steps for change in step.changes)
+    return [*dict.fromkeys([*(step.lane for step in trace.steps), *[API_SERVER] * has_requests])]
 
 
 def _add_with_messages(diagram: SequenceDiagram, trace: Trace, number: int) -> None:
@@ -171,9 +189,9 @@ def _action(step: TraceStep) -> str:
 
 
 def _last_lines(trace: Trace) -> list[str]:
-    """The last state, what follows it, and the explanation."""
+    """The last state, and what follows it."""
     final = [part if number else f"end: {part}" for number, part in enumerate(final_parts(trace))]
-    return [*filter(None, [*final, ending(trace), *map(starved_text, trace.starved), *why_lines(trace)])]
+    return [*filter(None, [*final, ending(trace), *map(starved_text, trace.starved)])]
 
 
 def why_lines(trace: Trace) -> list[str]:
@@ -203,16 +221,37 @@ def step_table(trace: Trace) -> str:
 
 def trace_markdown(trace: Trace) -> str:
     """Write a trace as Markdown: a sequence diagram if it is readable, else a table, and the explanation."""
-    if len(trace.steps) <= MAX_MESSAGES:
-        return f"```mermaid\n{sequence_diagram(trace)}```\n"
-    after = "".join(f"- {markdown(line)}\n" for line in _last_lines(trace))
-    head = f"**{markdown(title(trace))}**, {length_text(trace)}"
-    return f"{head}\n\n{step_table(trace)}\n{after}"
+    if len(trace.steps) <= MAX_MESSAGES and len(_lanes(trace)) <= MAX_LANES:
+        steps, after = f"```mermaid\n{sequence_diagram(trace)}```\n", why_lines(trace)
+    else:
+        steps = f"**{markdown(title(trace))}**, {length_text(trace)}\n\n{step_table(trace)}"
+        after = [*_last_lines(trace), *why_lines(trace)]
+    return f"{steps}\n" + "".join(f"- {markdown(line)}\n" for line in after)
 
 
-def _text(lines: Iterable[str]) -> str:
-    # An empty message is a syntax error.
-    return "<br/>".join(escaped(line) for line in lines) or "-"
+def _text(lines: Iterable[str], width: int) -> str:
+    parts = (part for line in lines for part in _wrapped(printable(line), width))
+    return "<br/>".join(map(escaped, parts)) or "-"  # an empty message is a syntax error
+
+
+def _wrapped(line: str, width: int) -> list[str]:
+    """Break a line between words. Only a word that fits on no line is divided, if possible at its punctuation."""
+    lines = [""]
+    for piece in _pieces(line, width):
+        if lines[-1] and len(lines[-1] + piece) > width:
+            lines.append("")
+        lines[-1] = (lines[-1] + piece).lstrip()
+    return lines
+
+
+def _pieces(line: str, width: int) -> Iterator[str]:
+    for word in _WORD.findall(line):
+        if len(word.lstrip()) <= width:
+            yield word
+        else:
+            yield from (
+                part[at : at + width] for part in _PART_OF_WORD.split(word) for at in range(0, len(part), width)
+            )
 
 
 def escaped(text: str) -> str:

@@ -134,7 +134,7 @@ def test_init_containers_are_part_of_the_story(tmp_path: Path) -> None:
     text = told("-f", str(tmp_path / "pod.yaml"))
 
     assert "kubelet[kind-worker].finish_init_container(web)" in text
-    assert "an init container of web is done, start what comes next" in text
+    assert "an init container of web is done, start what comes next" in text.replace("<br/>", " ")
 
 
 @pytest.mark.slow

@@ -10,6 +10,8 @@ from hypothesis import given
 from hypothesis import strategies as st
 
 from clusterproof.checker.render.mermaid import (
+    MAX_LANES,
+    MAX_LETTERS,
     MAX_MESSAGES,
     SequenceDiagram,
     escaped,
@@ -22,7 +24,7 @@ from clusterproof.checker.render.mermaid import (
 TEXT = r"[^;#\n]*(?:#\d+;[^;#\n]*)*"
 LINE = re.compile(
     rf"sequenceDiagram|participant L\d+ as {TEXT}|L\d+->>L\d+: {TEXT}|Note over L\d+(,L\d+)?: {TEXT}"
-    rf"|loop {TEXT}|rect rgb\(\d+, \d+, \d+\)|end"
+    rf"|loop {TEXT}|rect rgb\(\d+, \d+, \d+\)|end|%%\{{init: [^%]*\}}%%"
 )
 
 
@@ -50,6 +52,41 @@ def test_long_trace_becomes_a_table(examples):
     assert step_table(trace).count("\n") == len(trace.steps) + 3
 
 
+def test_trace_with_many_lanes_becomes_a_table(examples):
+    """Each further lane makes the letters of a diagram smaller."""
+    first = examples["lasso"].steps[0]
+    steps = tuple(evolve(first, lane=f"lane{number}") for number in range(MAX_LANES + 1))
+
+    assert "mermaid" not in trace_markdown(evolve(examples["lasso"], steps=steps))
+
+
+def test_lines_of_a_diagram_are_short(example):
+    """A long line would widen the diagram, which a pull request then shrinks."""
+    decoded = re.sub(r"#\d+;", "?", sequence_diagram(example[1]))
+    texts = re.findall(r"(?m)^ *(?:participant L\d+ as|(?:Note over )?L[^:]*:) (.*)", decoded)
+
+    assert max(len(line) for text in texts for line in text.split("<br/>")) <= MAX_LETTERS
+
+
+@pytest.mark.parametrize("text", ["x" * 200, "Pod/web-a.spec[0]" * 9, "a few words " * 20])
+def test_wrapping_keeps_every_letter(text):
+    """Only the spaces at the ends of lines go."""
+    diagram = SequenceDiagram()
+    diagram.note("lane", [text])
+    lines = str(diagram).splitlines()[-1].partition(": ")[2].split("<br/>")
+
+    assert len(lines) > 1
+    assert "".join(lines).replace(" ", "") == text.replace(" ", "")
+
+
+def test_the_fix_stands_below_the_diagram(examples):
+    """A patch is too long for a note, and nobody could copy it from there."""
+    trace = examples["safety"]
+    _, diagram, below = trace_markdown(evolve(trace, why=evolve(trace.why, change=("PATCH",)))).split("```")
+
+    assert ("PATCH" in diagram, "PATCH" in below) == (False, True)
+
+
 def test_short_trace_is_a_diagram_in_markdown(examples):
     """A short trace is shown in Markdown as a diagram."""
     assert trace_markdown(examples["safety"]).startswith("```mermaid\nsequenceDiagram\n")
@@ -75,8 +112,7 @@ def test_arrows_between_any_lanes():
     diagram.message("user", "kube-apiserver", ["apply"])
     diagram.message("kube-apiserver", "scheduler", ["watch", "Pod/web-a"])
 
-    assert str(diagram).splitlines() == [
-        "sequenceDiagram",
+    assert str(diagram).splitlines()[2:] == [
         "    participant L0 as user",
         "    participant L1 as kube-apiserver",
         "    participant L2 as scheduler",
