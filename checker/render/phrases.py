@@ -109,6 +109,9 @@ def time_text(at_seconds: int | None) -> str:
 
 def mark(trace: Trace) -> str:
     """The effect of the last step, for properties that a single step decides."""
+    # An outage breaks a step property when it lasts: while time passes, or until a repair.
+    if trace.outage and trace.kind == "step" and trace.steps and trace.steps[-1].component != "clock":
+        return "<- down until this repair"
     if trace.kind in SAFETY_KINDS:
         return "<- breaks it"
     return "<- reached" if trace.kind in WITNESS_KINDS else ""

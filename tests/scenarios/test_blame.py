@@ -8,7 +8,7 @@ from typing import Any
 import pytest
 from support.kubernetes.builder import as_text, workload
 
-from clusterproof import Claims, Component, System, claim, eventually_always, require, testing, weak
+from clusterproof import Claims, Component, System, Timer, claim, eventually_always, require, testing, weak
 from clusterproof.checker.check import check_system
 from clusterproof.checker.cli import main
 from clusterproof.checker.render.drawing.shapes import Label
@@ -143,3 +143,17 @@ def test_an_own_goal_names_the_step_that_nothing_undoes() -> None:
 
     why = explained(cluster("crash-container", reopened, components=[patcher]))
     assert all(name in why.blame[0] for name in ("patcher.cordon_all", "Node/kind-worker"))
+
+
+def test_a_replacement_that_only_remembers_less_is_named_without_its_memory() -> None:
+    """The rate limiter of a zone is no object of the cluster."""
+    name = "node-lifecycle.taint_no_execute"
+
+    def taint_without_limit(c: Cluster, n: NodeId) -> None:
+        testing.built_in(name).function(c, n)
+        for zone in c.zones:
+            c.zones[zone] = Timer()
+
+    why = explained(testing.plant(cluster("crash-node", settings={"workers": 1}), replace={name: taint_without_limit}))
+    assert why.is_own
+    assert (name in why.blame[0], "Zone" in why.blame[0]) == (True, False)

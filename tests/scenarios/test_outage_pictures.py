@@ -93,6 +93,17 @@ def test_the_run_goes_on_until_the_service_answers(tmp_path: Path) -> None:
 
 
 @pytest.mark.slow
+def test_a_port_that_leads_to_a_lost_node_is_the_reason(tmp_path: Path) -> None:
+    """The pod has a ready replacement, which the host cannot reach."""
+    faults = ["--fault=reboot-node=1", "--fault=crash-container=0", "--fault=stop-control-plane=0"]
+    options = ["--set=deployment/hello-server.replicas=1", "--property=entry-point-reachable", "--try-fixes=off"]
+    run_command("check", "hello-server", *faults, *options, "--cores=1", f"--out={tmp_path}")
+    last = read_trace(max(tmp_path.glob("*.json"))).outage.moments[-1]
+    assert (last.is_for_ever, last.ready) == (True, 1)
+    assert "multinode-nodeport-worker" in last.why
+
+
+@pytest.mark.slow
 def test_an_event_that_takes_no_pod_has_a_box(tmp_path: Path) -> None:
     """A stopped control plane leaves stale routes, for as long as its repair takes."""
     outage = counterexample(tmp_path, app(replicas=1), "stop-control-plane", {"rollout": "deployment/web"}).outage

@@ -10,21 +10,27 @@ from attrs import evolve
 
 from clusterproof.checker.render.phrases import SAFETY_KINDS
 from clusterproof.checker.results.trace import Change, Why
-from clusterproof.checker.search.outages.deviations import Effect, Omission, Originals
+from clusterproof.checker.search.outages.bookkeeping import Effect, Effects
+from clusterproof.checker.search.outages.deviations import Omission, Originals
 from clusterproof.checker.search.outages.involved import with_workloads_for_pods
+from clusterproof.checker.search.outages.node_changes import harmful_writes
 from clusterproof.checker.search.outages.snapshots import Snapshot
 from clusterproof.checker.search.replay.deadlocks import current_labels
 from clusterproof.checker.search.replay.differences import Differences
 from clusterproof.checker.search.shared.answers import Counterexample
 from clusterproof.groups import grouped
+from clusterproof.models.kubernetes.check_scope import HEALS
+from clusterproof.models.kubernetes.components.faults import restart_process
 from clusterproof.models.kubernetes.state import Cluster
 from clusterproof.models.kubernetes.state.names import PodId
-from clusterproof.runtime.external_inputs import is_built_in
 from clusterproof.runtime.instances import Instance
+from clusterproof.runtime.schema import patch
 from clusterproof.wording import counted, dashed, series, some_of
 
 MAX_CHANGES = 2
 MAX_PROCESSES = 3
+REPAIRS = frozenset(map(str, (*HEALS.values(), restart_process, "controller-repair.start_controller")))
+"""The actions that end a fault. Like a step of the clock, they only reveal what was wrong before them."""
 
 
 class Blame:
@@ -34,17 +40,18 @@ class Blame:
         self, differences: Differences, found: Counterexample, shown: Sequence[int], focus: Collection[str]
     ) -> None:
         self._differences = differences
-        self._originals = Originals(differences)
+        self._found = found
+        self._effects = Effects(differences)
+        self._originals = Originals(differences, self._effects)
         self._rows = found.path.rows
         self._steps = {at: step for at, (step, _) in enumerate(found.path.steps, start=1)}
         self._shown = shown
         self._focus = focus
         self._subject = found.instance.object_name
         self._is_safety = found.instance.prop.kind in SAFETY_KINDS
-        self._is_own_goal = not (self._is_safety or is_built_in(found.instance.prop.function))
         last = len(self._steps)
         self._settled = last if found.loop_from is None else found.loop_from
-        self._breaking = last if self._is_safety and last and self._steps[last].action else None
+        self._breaking = last if self._is_safety and last and _may_be_guilty(self._steps[last]) else None
         self._guilty = sorted(at for at in {self._own_step(), self._breaking} if at is not None)
         self.snapshots: Sequence[Snapshot] = ()
         """Without them, pods have the names of the trace."""
@@ -99,23 +106,17 @@ class Blame:
 
     def deeds_at(self, at: int) -> str:
         """What a step did."""
-        return self._deeds(at, self._effect(at))
+        effect = self._effects.between(self._rows[at - 1], self._rows[at], with_timers=False)
+        return self._deeds(at, effect) if effect else "changed no object"
 
     @cached_property
     def _never_undone(self) -> tuple[int, Effect] | None:
-        """The last own step whose change to a Node, or to an object of an own goal, lasts. It need not be the cause."""
-
-        def matters(change: Change) -> bool:
-            return change.object_name in self._focus if self._is_own_goal else change.object_name.startswith("Node/")
-
+        """The last own step that leaves a Node in a state which keeps the run from recovering, with that change."""
         for at, step in () if self._is_safety else reversed(self._steps.items()):
-            if step.is_own and not step.fault and not self._originals.is_replaced(step):
-                lasting = tuple(filter(matters, self._effect(at)))
-                for row in self._rows[at + 1 :] if lasting else ():
-                    since = self._differences.between(self._rows[at - 1], row)
-                    lasting = tuple(each for each in lasting if each in since)
-                if lasting:
-                    return at, lasting
+            is_added = step.is_own and not step.fault and not self._originals.is_replaced(step)
+            if is_added and (writes := harmful_writes(self._differences.compiled, self._found, at, self._focus)):
+                before = self._rows[at - 1]
+                return at, self._effects.between(before, patch(before, writes))
         return None
 
     def _own_step(self) -> int | None:
@@ -150,7 +151,8 @@ class Blame:
         """A process may have taken over from a removed action. The removal is then no mistake."""
         when = "In the end" if wait is None else self._before(wait)
         without_timers = tuple(each for each in missing.effect if (each.before, each.after) != ("due", "off"))
-        deeds = self._deeds(wait or self._settled, without_timers or missing.effect)
+        effect = without_timers or missing.effect
+        deeds = self._deeds(wait or self._settled, effect) if effect else "taken a step"
         if missing.is_removed and (waiting := self._waiting_processes(self._rows_during(wait))):
             return f"{when}, {waiting}. Nothing has {deeds} in place of {missing.action}."
         but = "you have removed it" if missing.is_removed else "yours does nothing"
@@ -177,7 +179,9 @@ class Blame:
         start = f"Step {number} breaks it:" if at == self._breaking else f"In step {number},"
         who, instead = _actor(self._steps[at]), self._instead(at)
         if instead is None:
-            return f"{start} {who} {self._deeds(at, effect)}."
+            return f"{start} {who} {self.deeds_at(at)}."
+        if effect in instead:
+            return f"{start} {who} differs from the built-in action in what it remembers for later steps."
         nearest = min(instead, key=lambda other: len({*other} ^ {*effect}), default=())
         common = {*nearest} & {*effect}
         if common and common == {*nearest} != {*effect}:
@@ -188,8 +192,7 @@ class Blame:
 
     def _deeds(self, at: int, effect: Effect, common: Collection[Change] = ()) -> str:
         """What a step did. Of too many changes, those stay that set it apart, and then those that the claim reads."""
-        without_label = [each for each in effect if each.path != ".at"]  # every step of a process moves its label
-        ranked = sorted(without_label or effect, key=lambda each: (each in common, each.object_name not in self._focus))
+        ranked = sorted(effect, key=lambda each: (each in common, each.object_name not in self._focus))
         deeds = [_deed(each, self._name(at, each)) for each in ranked[:MAX_CHANGES]]
         if rest := ranked[MAX_CHANGES:]:
             deeds.append(f"made {counted(len(rest), 'more change')}")
@@ -209,13 +212,17 @@ class Blame:
         return kind + slash + key
 
     def _effect(self, at: int) -> Effect:
-        return self._differences.between(self._rows[at - 1], self._rows[at])
+        return self._effects.between(self._rows[at - 1], self._rows[at])
 
     def _instead(self, at: int) -> list[Effect] | None:
         return self._originals.instead_of(self._steps[at], self._rows[at - 1], self._rows[at])
 
     def _is_in_focus(self, at: int) -> bool:
         return any(each.object_name in self._focus for each in self._effect(at))
+
+
+def _may_be_guilty(step: Instance) -> bool:
+    return step.action is not None and str(step.action) not in REPAIRS
 
 
 def _actor(step: Instance) -> str:

@@ -160,7 +160,7 @@ class _Story:
     def _end(self) -> Iterator[_Kept]:
         if self.ends is None:
             if self.recording.is_final:
-                yield _Kept(len(self.snapshots) - 1, captions.of_dead_end(self.snapshots[-1]))
+                yield _Kept(len(self.snapshots) - 1, captions.of_dead_end(self.snapshots, self.recording.watched))
             return
         down = self.snapshots[self.begins]
         back = [name for name in self.snapshots[self.ends].ready if name not in down.ready]

@@ -35,9 +35,12 @@ def _watched(first: Cluster, found: Counterexample) -> Watched:
             name=name, pods=[*pods], is_down=lambda c: address_availability(c, name) is Availability.NONE_ANSWERED
         )
 
+    is_from_host = found.instance.prop.name == "entry-point-reachable"
+
     def is_down(c: Cluster) -> bool:
-        if found.instance.prop.name == "entry-point-reachable":
+        if is_from_host:
             return not all(live_endpoints(c, n, name, port) for n, port in entry_ports(c, name))
         return not is_answered(c, name)
 
-    return Watched(name=f"Service/{name}", pods=first.scope.pods_of_service[name], is_down=is_down)
+    entries = [n for n, _ in entry_ports(first, name)] if is_from_host else []
+    return Watched(name=f"Service/{name}", pods=first.scope.pods_of_service[name], is_down=is_down, entries=entries)

@@ -3,10 +3,11 @@
 from __future__ import annotations
 
 from collections.abc import Iterator, Sequence
+from functools import partial
 from itertools import product
 from typing import Any
 
-from clusterproof.checker.results.trace import Change
+from clusterproof.checker.search.outages.bookkeeping import Effect, Effects
 from clusterproof.checker.search.replay.differences import Differences
 from clusterproof.components import Action
 from clusterproof.data_classes import frozen
@@ -14,8 +15,6 @@ from clusterproof.errors import SpecError, UserCodeError
 from clusterproof.models.kubernetes.cluster import COMPONENTS
 from clusterproof.runtime.instances import Instance
 from clusterproof.runtime.schema import patch
-
-Effect = tuple[Change, ...]
 
 
 @frozen(kw_only=True)
@@ -30,8 +29,9 @@ class Omission:
 class Originals:
     """The built-in actions that the components of a system no longer have."""
 
-    def __init__(self, differences: Differences) -> None:
+    def __init__(self, differences: Differences, effects: Effects) -> None:
         self._differences = differences
+        self._effects = effects
         self._compiled = differences.compiled
         components = self._compiled.system.components
         names = {each.name for each in components}
@@ -48,8 +48,12 @@ class Originals:
         """What the built-in action could do instead of a step; None unless the step is known to differ from that."""
         if not self.is_replaced(step):
             return None
-        effects = self._effects(self._originals[str(step.action)], step.arguments, before)
-        return None if effects is None or self._differences.between(before, after) in effects else effects
+        outcomes = self._outcomes(self._originals[str(step.action)], step.arguments, before)
+        # Rows are compared as traces show them, so a forgotten resourceVersion makes no difference.
+        shown = partial(self._differences.between, before)
+        if outcomes is None or shown(after) in map(shown, outcomes):
+            return None
+        return [self._effects.between(before, each) for each in outcomes]
 
     def omissions(self, rows: Sequence[str], *, is_endless: bool) -> Iterator[Omission]:
         """The steps that are missing in all of some rows, in which the run stays for ever, or else lets time pass."""
@@ -59,17 +63,20 @@ class Originals:
             if not is_due:
                 continue
             for arguments in product(*(self._compiled.domain(hint, name) for hint in original.parameters.values())):
-                effects = [self._first_effect(original, arguments, row) for row in rows]
-                if all(effects) and not (own and any(self._first_effect(own, arguments, row) for row in rows)):
-                    yield Omission(action=original, effect=effects[0], is_removed=own is None)
+                outcomes = [self._first_change(original, arguments, row) for row in rows]
+                if all(outcomes) and not (own and any(self._first_change(own, arguments, row) for row in rows)):
+                    effect = self._effects.between(rows[0], outcomes[0])
+                    yield Omission(action=original, effect=effect, is_removed=own is None)
 
-    def _first_effect(self, action: Action[Any], arguments: tuple[Any, ...], row: str) -> Effect:
-        return next(filter(None, self._effects(action, arguments, row) or ()), ())
+    def _first_change(self, action: Action[Any], arguments: tuple[Any, ...], row: str) -> str:
+        """The first row that an action leads to and that a trace tells from this one; empty if there is none."""
+        outcomes = self._outcomes(action, arguments, row) or ()
+        return next((each for each in outcomes if self._differences.between(row, each)), "")
 
-    def _effects(self, action: Action[Any], arguments: tuple[Any, ...], row: str) -> list[Effect] | None:
-        """The changes of each outcome as traces show them, so a forgotten resourceVersion makes no difference."""
+    def _outcomes(self, action: Action[Any], arguments: tuple[Any, ...], row: str) -> list[str] | None:
+        """The rows that an action leads to; None if it fails."""
         try:
             outcomes = self._compiled.evaluator.run_action(action, arguments, row, str(action)).outcomes
         except (SpecError, UserCodeError):  # a built-in action need not cope with what a wrong one has left
             return None
-        return [self._differences.between(row, patch(row, each.writes)) for each in outcomes]
+        return [patch(row, each.writes) for each in outcomes]
