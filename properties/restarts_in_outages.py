@@ -58,7 +58,7 @@ def _awaits_restart(c: Cluster, p: PodId) -> bool:
     """Whether the built-in kubelet would bring exited containers of a pod back, at the latest after their back-off.
 
     These are the conditions of `restart_container` and `restart_sidecars`. tests/quality/test_restarts_in_outages.py
-    compares the two in all states of some clusters.
+    compares the two in the states of some clusters.
     """
     pod, container = c.pods.get(p), c.containers.get(p)
     if pod is None or container is None or container.node is None:

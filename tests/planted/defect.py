@@ -35,10 +35,10 @@ class Defect:
     runs_when: Mapping[Component, Function] = Factory(dict)
     red: frozenset[str] = frozenset()
 
-    def planted(self) -> System[Any]:
-        """Return the system with the defect in it."""
+    def planted(self, system: System[Any] | None = None) -> System[Any]:
+        """Return its own system, or another one, with the defect in it."""
         return plant(
-            self.system(),
+            system or self.system(),
             replace={str(action): function for action, function in self.instead.items()},
             remove=map(str, self.never),
             add={component.name: function for component, function in self.also.items()},

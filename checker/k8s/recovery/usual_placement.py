@@ -27,6 +27,7 @@ from clusterproof.checker.results.cell import CellKey
 from clusterproof.checker.results.result import CheckResult
 from clusterproof.checker.results.trace import Trace
 from clusterproof.checker.search.shared.time_left import TimeLeft
+from clusterproof.checker.search.simulator import LimitError
 from clusterproof.data_classes import define
 from clusterproof.deadlines import Overdue
 from clusterproof.models.kubernetes.components.effects import Reach
@@ -155,8 +156,12 @@ def _recovers_everywhere(subject: Subject, questions: Sequence[Question]) -> boo
     steps = 0
     for state in subject.system.initial_states:
         simulation = Simulation(attrs.evolve(subject, system=attrs.evolve(subject.system, initial=state)))
+        try:
+            player = simulation.player()
+        except LimitError:  # a test's own actions never come to rest
+            return None
         for question in questions:
-            for move in moves_on_each_worker(question, simulation.player()):
+            for move in moves_on_each_worker(question, player):
                 if simulation.broken_by(Scenario((move,))):
                     return False
                 if simulation.failure or steps + simulation.steps > MAX_STEPS:

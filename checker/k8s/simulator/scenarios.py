@@ -65,6 +65,10 @@ class Move:
     """The number of steps that follow these instants, so that the next move comes in the middle of one."""
     workload: str = ""
     """Restricts the targets to this workload, its pods or their nodes. The fullest node then comes first."""
+    waits: bool = False
+    """Whether it strikes as soon as it becomes possible. Otherwise it is left out if it is impossible at first."""
+    rests: bool = False
+    """Whether the next move waits until nothing changes after the repairs. Otherwise it strikes while machines boot."""
 
 
 @frozen
@@ -184,13 +188,32 @@ class ScenarioPlayer(Simulator[Cluster]):
             self.steps_played += self.steps - self._start.steps
 
     def _make(self, move: Move) -> None:
+        is_made = self._strike(move)
+        for _ in range(self.max_steps if move.waits else 0):
+            if is_made or not self._take_next_step():
+                break
+            is_made = self._strike(move)
+        if is_made:
+            self._pause_after(move)
+
+    def _strike(self, move: Move) -> bool:
+        """Make a move if that is possible now."""
         targets, during = self._targets_of(move), self._unfinished_moves()
         first = move.target % max(len(targets), 1)
         for target in dict.fromkeys(targets[first:] + targets[:first]):
             if self.do(move.action, *target):
                 self.made.append(MadeMove(move, target, during))
-                self._pause_after(move)
-                return
+                return True
+        return False
+
+    def _take_next_step(self) -> bool:
+        """Take one step, or else go to the next instant. Return False if the cluster has come to rest."""
+        self._is_settled = False
+        with suppress(StepLimitError):
+            self._settle(self.steps)
+            self._is_settled = True
+            return self.advance()
+        return True
 
     def _targets_of(self, move: Move) -> list[tuple[Any, ...]]:
         targets, pods = self.targets(move.action), self.state.pods
@@ -212,6 +235,9 @@ class ScenarioPlayer(Simulator[Cluster]):
                 self._is_settled = True
         if move.is_repaired:
             self._repair()
+        if move.rests:
+            self._wait(self._patience)
+            self._is_settled = True
 
     def _unfinished_moves(self) -> tuple[MadeMove, ...]:
         if not self.made:
