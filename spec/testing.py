@@ -8,6 +8,7 @@ __all__ = [
     "CheckResult",
     "Cluster",
     "Container",
+    "DeploymentId",
     "Fault",
     "Finding",
     "Job",
@@ -84,7 +85,7 @@ if TYPE_CHECKING:
         zones_of,
     )
     from clusterproof.models.kubernetes.state import Cluster
-    from clusterproof.models.kubernetes.state.names import NodeId, PodId, ReplicaSetId
+    from clusterproof.models.kubernetes.state.names import DeploymentId, NodeId, PodId, ReplicaSetId
     from clusterproof.properties.own import Container, Job, Pod, WorkloadState, about
     from clusterproof.stepping import Machine
 else:
@@ -106,7 +107,7 @@ else:
             "create_pod delete_pod labels_of node_is_ready pod_fits pods_of stop_node zones_of"
         ),
         "models.kubernetes.state": "Cluster",
-        "models.kubernetes.state.names": "NodeId PodId ReplicaSetId",
+        "models.kubernetes.state.names": "DeploymentId NodeId PodId ReplicaSetId",
         "properties.own": "Container Job Pod WorkloadState about",
         "stepping": "Machine",
     }

@@ -13,7 +13,7 @@ from clusterproof import SpecError
 from clusterproof.data_classes import frozen
 from clusterproof.equal_names import helper_ignoring
 from clusterproof.models.kubernetes.state import Cluster, ConditionStatus
-from clusterproof.models.kubernetes.state.names import PodId, ReplicaSetId
+from clusterproof.models.kubernetes.state.names import DeploymentId, PodId, ReplicaSetId
 from clusterproof.state_class import View, node_of
 
 
@@ -38,6 +38,7 @@ _READY = _Rule(lambda _, value: isinstance(value, ConditionStatus), "call stop_n
 
 _RULES = {
     "pods": {"owner": _OWNER, "node": _BINDING, "ready": _FLAG, "deleting": _FLAG, "restarts": _COUNT},
+    "deployments": {"replicas": _COUNT},
     "replica_sets": {"replicas": _COUNT},
     "containers": {"node": _NODE},
     "nodes": {"ready": _READY, "unschedulable": _FLAG, "unreachable_no_execute": _FLAG},
@@ -55,6 +56,17 @@ def refuse_unsupported_values(c: Cluster, action: str) -> None:
         if not rule.allows(c, value):
             what = f"the step {action} sets `{name}` of {collection}[{key}] to {value!r}"
             raise SpecError(f"{what}, which the model does not support.\n  {rule.advice}")
+        if collection == "deployments":
+            _refuse_more_than_its_pods(c, key, action)
+
+
+def _refuse_more_than_its_pods(c: Cluster, d: DeploymentId, action: str) -> None:
+    """The pool of its pods is fixed before the search, and the model leaves out quotas that the pool cannot fill."""
+    replicas, most = c.deployments[d].replicas, len(c.scope.pods_of_deployment[d])
+    if replicas > most:
+        what = f"the step {action} scales {c.scope.full_name_of(d)} to {replicas}"
+        advice = f"scale to at most {most}, or write more replicas in the manifest"
+        raise SpecError(f"{what}, but the model has only {most} pods for it.\n  {advice}")
 
 
 def _written_fields(c: Any) -> Iterator[_Field]:

@@ -25,7 +25,7 @@ from clusterproof.signatures import annotations_of, signature_of
 
 Function = Callable[..., Any]
 
-_PUBLIC_IDS = ("NodeId", "PodId", "ReplicaSetId")
+_PUBLIC_IDS = ("DeploymentId", "NodeId", "PodId", "ReplicaSetId")
 
 
 def component_named(name: str) -> Component:
