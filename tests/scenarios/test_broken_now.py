@@ -3,7 +3,7 @@
 from types import SimpleNamespace
 
 import pytest
-from support.harness.commands import run_command
+from support.harness.commands import run_command, run_on
 from support.kubernetes import builder, dumps
 from support.kubernetes.builder import with_metadata
 from support.kubernetes.checked_dumps import broken_now, checked, stored, verdicts_of
@@ -85,6 +85,21 @@ def test_nothing_is_proved_that_the_dump_contradicts(tmp_path, name):
     assert (found.code, broken_now(found)) == (3, [code])
     assert verdicts_of(found) == verdicts_of(accepted) == {"api": "PROVED", "web": "UNDETERMINED"}
     assert (accepted.code, accepted.data["findings"]) == (0, [])
+
+
+@pytest.mark.usefixtures("in_empty_folder")
+@pytest.mark.parametrize("events", [[CRASH], []])
+@pytest.mark.parametrize("name", ["crashing", "no-image", "dead-node"])
+def test_explore_fails_for_it_as_check_does(name, events):
+    """The same code lets the run pass, although all its verdicts are UNDETERMINED, and it names its seed."""
+    pods, code = BROKEN[name]
+    objects, words = [*NODES, NOW, WEB, *pods], ["explore", "--examples=2", "--seed=7", "--database=none", *events]
+
+    found, accepted = run_on(words, *objects), run_on([*words, f"--accept={code}"], *objects)
+
+    assert (found.code, accepted.code) == (3, 0)
+    assert ("error", code) in found.diagnostics
+    assert "--seed 7" in found.screen
 
 
 @pytest.mark.parametrize("name", BROKEN)

@@ -13,7 +13,6 @@ from clusterproof.checker.k8s.recovery.selection import with_only_part
 from clusterproof.checker.reports.terminal.progress import ProgressLine
 from clusterproof.checker.request.request import Request
 from clusterproof.checker.request.subject import Part, Preparation, Subject
-from clusterproof.checker.results.contradicted import with_contradictions
 from clusterproof.checker.results.result import CheckResult
 from clusterproof.checker.running.one_check import OneCheck
 from clusterproof.checker.running.procedure import Procedure
@@ -58,4 +57,4 @@ class EventProcedure(Procedure):
         end = phases.at(1)
         result = explore_events(phases.subject, phases.search.until(end), phases.progress)
         result = with_closed_account(EventPlan.of(phases.subject), result)
-        return with_contradictions(phases.with_trials(result, end, ScenarioTrials), phases.subject.contradictions)
+        return phases.with_trials(result, end, ScenarioTrials)

@@ -17,7 +17,7 @@ from clusterproof.checker.reports.conclusion.baseline import (
     read_baseline,
     with_known,
 )
-from clusterproof.checker.reports.conclusion.broken_now import with_broken_now
+from clusterproof.checker.reports.conclusion.broken_now import failing_if_broken_now, with_broken_now
 from clusterproof.checker.reports.conclusion.cell_answers import Answered, answers_of
 from clusterproof.checker.reports.conclusion.deciding import Order
 from clusterproof.checker.reports.conclusion.mistakes import JudgedMistake, judged_mistakes
@@ -112,6 +112,8 @@ class ExpectedFindings:
     def judge(self, result: CheckResult, subject: Subject, fail_on: FailOn = "undetermined") -> JudgedResult:
         """The answers of a check or a random search. fail_on: as for the exit code."""
         found = [*answers_of(result, subject, fail_on)]
+        if result.coverage is not None and not subject.request.allow_undetermined:
+            found = [failing_if_broken_now(each, subject.contradictions, self.accepted) for each in found]
         answers = [with_broken_now(each, subject.contradictions, self.accepted) for each in found]
         earlier = in_cells(self.earlier, self.refuted_earlier, answers)
         marked = evolve(self, earlier=earlier).marked(answers)

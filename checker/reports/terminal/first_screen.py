@@ -201,12 +201,11 @@ def extent(outcome: ReportData) -> str:
     result = outcome.result
     if outcome.subject.is_decided:
         return f"{counted(result.transitions, 'simulated step')} at the real size, until every property was refuted"
-    if result.coverage is not None and outcome.subject.request.events:
-        runs, steps = counted(result.coverage.walks, "scenario"), counted(result.coverage.steps, "step")
-        return f"{runs}, {steps} in {result.seconds:.1f} s (to repeat them, add --seed {result.coverage.seed})"
-    if result.coverage is not None:
-        walks, seen = counted(result.coverage.walks, "random run"), counted(result.coverage.seen, "state")
-        return f"{walks}, {seen} in {result.seconds:.1f} s"
+    if (coverage := result.coverage) is not None:
+        runs = f"{counted(coverage.walks, 'random run')}, {counted(coverage.seen, 'state')}"
+        if outcome.subject.request.events:
+            runs = f"{counted(coverage.walks, 'scenario')}, {counted(coverage.steps, 'step')}"
+        return f"{runs} in {result.seconds:.1f} s (to repeat them, add --seed {coverage.seed})"
     if result.cells and not result.explorations and result.verdict is Verdict.REFUTED:
         return UNTIL_SIMULATED
     beyond = f", {result.beyond:,} of them just beyond the constraint," if result.beyond else ""
