@@ -100,6 +100,7 @@ class LimitKind(Enum):
         ),
     )
     IMPOSSIBLE_EVENT = Effect.VOIDS, "the event {detail} cannot happen in this cluster, so nothing is proved about it"
+    IMPOSSIBLE_ACTION = Effect.VOIDS, "the action {detail} can never happen, so nothing is proved about it"
     SPARE_WORKERS = Effect.IS_NAMED, "{about} is proved to recover on {detail}"
     LARGEST_SIZE = (
         Effect.WEAKENS,

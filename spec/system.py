@@ -216,6 +216,8 @@ class System(Generic[S]):
     """Returns more such lines after the search, such as the places that its properties could not compare."""
     limits: Callable[[Property[Any], tuple[Any, ...]], Iterable[Limit]] = field(default=_no_limits, kw_only=True)
     """Returns what the system leaves out although a property, with these arguments, depends on it."""
+    if_idle: Mapping[str, Limit] = field(default=Factory(dict), kw_only=True)
+    """The limit that all proofs get if an action never happens, by its name as `component.action`."""
     sliced: bool = field(default=False, kw_only=True)
     """Whether `--part` may divide the properties among machines."""
     symmetry: bool = field(default=True, kw_only=True)

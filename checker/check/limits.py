@@ -22,13 +22,12 @@ def with_limits(compiled: Compiled, results: Results, fired: Collection[str]) ->
     """The results of a search, each with its limits. fired: the actions that have changed a state."""
     system = compiled.system
     complete = [each for each, result in results.items() if result.rests_on_every_state]
-    of_clock = [*stopped_clock(compiled, fired), *skipped_seconds(compiled)]
+    common = [*stopped_clock(compiled, fired), *skipped_seconds(compiled)]
+    common += (limit for action, limit in system.if_idle.items() if action not in fired)
     is_users = compiled.schema.is_own or system.has_processes
     in_code = _limits_in_code(compiled, {each.prop for each in complete}) if complete and is_users else {}
     return results | {
-        each: limited(
-            results[each], [*system.limits(each.prop, each.arguments), *in_code.get(each.prop, ()), *of_clock]
-        )
+        each: limited(results[each], [*system.limits(each.prop, each.arguments), *in_code.get(each.prop, ()), *common])
         for each in complete
     }
 

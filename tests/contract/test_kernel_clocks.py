@@ -125,8 +125,10 @@ def test_a_reached_goal_says_if_a_claim_may_be_missing(monkeypatch: pytest.Monke
         if s.is_stale:
             yield claim(s.blinks, "it blinks")
 
-    with pytest.warns(testing.SpecWarning, match="PROVED, but steps were tried only when a timer was due"):
+    with pytest.warns(testing.SpecWarning) as warned:
         testing.check(store(15, 2, expires))
+
+    assert any("PROVED, but steps were tried only when a timer was due" in str(each.message) for each in warned)
 
 
 @pytest.mark.parametrize("prop", [is_fresh, ends_fresh])

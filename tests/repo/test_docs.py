@@ -38,6 +38,7 @@ from clusterproof.models.kubernetes.components.user_commands import USER_COMMAND
 NOT_FOR_USERS = (
     *("narration", "symmetry", "name", "obstacle", "general_states_factor"),
     *("to_shrink", "object_names", "reduction_switch", "calm_switch", "late_assumptions", "delayed", "termination"),
+    "if_idle",
 )
 """Arguments of System that only the built-in models need."""
 EXTENDING = "docs/extending.md"  # followed in a copy of the package, because it changes the package

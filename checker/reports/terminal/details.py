@@ -31,6 +31,7 @@ from clusterproof.checker.reports.terminal.proof_basis import (
 from clusterproof.checker.reports.terminal.scenario_lines import scenario_lines
 from clusterproof.checker.reports.words import in_files
 from clusterproof.checker.request.omissions import needed_values, sentence
+from clusterproof.checker.request.subject import machinery_of
 from clusterproof.checker.results.reasons import NEVER_GIVEN, NO_CLAIM, joined_reasons, parts_of
 from clusterproof.checker.results.result import CheckResult, PropertyResult
 from clusterproof.checker.results.statistics import statistics_rows
@@ -179,7 +180,8 @@ def input_lines(outcome: ReportData) -> Iterator[str]:
 
 def _assumptions_and_notes(outcome: ReportData) -> Iterator[str]:
     result = outcome.result
-    unused = _by_component(name for name in result.never_fired if name in outcome.subject.machinery)
+    machinery = machinery_of(outcome.subject.system)
+    unused = _by_component(name for name in result.never_fired if name in machinery)
     sections = (
         ("assumed", outcome.assumed),
         ("accepted", [*accepted_lines(outcome.answers)]),

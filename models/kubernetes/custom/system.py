@@ -9,6 +9,7 @@ from typing import Any, Literal
 import attrs
 
 from clusterproof import SpecError, System
+from clusterproof.limits import Limit, LimitKind
 from clusterproof.models.kubernetes import api
 from clusterproof.models.kubernetes.api.refs import qualified
 from clusterproof.models.kubernetes.check_scope import FAULTS, USER_ACTIONS, FaultBudget, Scope
@@ -40,6 +41,23 @@ _ASSUMPTIONS = (
     "custom objects: no finalizers, defaulting or conversion webhooks; owners are deleted in the background",
     "custom objects: a deleted one is not created again with the same name",
 )
+_WITHOUT_OBJECTS = "Give it something to act on, or remove it from actions."
+_WITHOUT_ARGUMENT = "controller_system cannot name its objects, so remove it from actions."
+_ADVICE = {
+    "apply": 'Name the files to apply, as in later=["second.yaml"].',
+    "scale": 'Name a Deployment and another size for it, as in scales={"web": [1]}.',
+    "uncordon": 'Add "cordon": 1 to actions.',
+    "replace-member": 'Add "lose-disk": 1 to faults, with several control-plane nodes.',
+    **dict.fromkeys(
+        (
+            *("rollout", "rollout-stateful-set", "rollout-daemon-set", "rollout-undo-to-revision"),
+            *("scale-stateful-set", "change-demand", "delete-namespace", "drain", "delete-node"),
+            *("exclude-from-balancers", "taint-out-of-service", "untaint-out-of-service"),
+        ),
+        _WITHOUT_ARGUMENT,
+    ),
+}
+"""What to write for an action that never happens, unless it only lacks an object."""
 
 
 def controller_system(
@@ -63,7 +81,8 @@ def controller_system(
     manifests: the files that are applied first.
     later: the files for the action `apply`.
     faults: the budget of each fault; by default only `crash-controller` has one.
-    actions: the budget of each user action, including `delete-custom-object`.
+    actions: the budget of each user action, including `delete-custom-object`. If one of them can never happen, nothing
+        is PROVED.
     scales: the replica counts of each Deployment for the action `scale`.
     most_creates: the limit up to which created pods are counted, for the property at-most-n-creates.
     """
@@ -102,7 +121,18 @@ def controller_system(
     if isinstance(system.initial, Representatives) and found and found.states and (found.endless or not found.complete):
         system.initial.missing = f'not every run without faults ends within {MAX_STATES:,} states; write start="apply"'
     notes = [note for k in controllers for note in k.assumptions]
-    return attrs.evolve(system, narration=NARRATION, assumptions=(*system.assumptions, *_ASSUMPTIONS, *notes))
+    assumptions = (*system.assumptions, *_ASSUMPTIONS, *notes)
+    return attrs.evolve(system, narration=NARRATION, assumptions=assumptions, if_idle=_if_idle(actions or {}))
+
+
+def _if_idle(budgets: Mapping[str, int]) -> dict[str, Limit]:
+    """The limit for each action with a budget. Whether it can happen depends on what the controller creates."""
+    actions = {**process.BUDGETED, **USER_ACTIONS}
+    return {
+        str(actions[name]): Limit(LimitKind.IMPOSSIBLE_ACTION, detail=name, advice=_ADVICE.get(name, _WITHOUT_OBJECTS))
+        for name, budget in budgets.items()
+        if budget
+    }
 
 
 def _require_complete(controllers: Sequence[CustomController]) -> None:

@@ -32,7 +32,16 @@ from clusterproof.checker.check import check_system
 from clusterproof.checker.request.errors import UsageError
 from clusterproof.checker.results.verdict import Verdict
 from clusterproof.checker.search.replay.replay import ReplayError, step_text
-from clusterproof.checker.testing import PropertyFailed, assert_fixed, check, explore, replay, replay_line, system_from
+from clusterproof.checker.testing import (
+    PropertyFailed,
+    SpecWarning,
+    assert_fixed,
+    check,
+    explore,
+    replay,
+    replay_line,
+    system_from,
+)
 
 DEPLOYMENT = """\
 apiVersion: apps/v1
@@ -48,8 +57,9 @@ spec:
 
 
 def test_a_proof_passes() -> None:
-    """`check` returns the result if everything is proved."""
-    assert check(shop(done_is_done)).verdict is Verdict.PROVED
+    """`check` returns the result if everything is proved, and warns of an action that never happens."""
+    with pytest.warns(SpecWarning, match="machine.explode never happened"):
+        assert check(shop(done_is_done)).verdict is Verdict.PROVED
 
 
 def test_a_refutation_tells_its_story() -> None:
