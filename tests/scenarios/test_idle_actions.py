@@ -72,7 +72,7 @@ def test_a_check_file_warns_of_it_too(tmp_path):
     """The warning comes once for the whole file."""
     (tmp_path / "web.yaml").write_text(deployment())
     keys = "manifests: [web.yaml]\nactions: [{rollout_undo: deployment/web}]\nproperties: [node-capacity]"
-    (tmp_path / "test_undo.yaml").write_text(keys)
+    (tmp_path / "undo.clusterproof.yaml").write_text(keys)
 
     text = subprocess.check_output([sys.executable, "-m", "pytest"], cwd=tmp_path, text=True)
 
