@@ -125,8 +125,10 @@ def sequence_diagram(trace: Trace) -> str:
 def _lanes(trace: Trace) -> list[str]:
     if trace.messages:
         return [*lanes_of(trace, trace.steps)]
-    has_requests = any(is_api_object(change) for step in trace.steps for change in step.changes)
-    return [*dict.fromkeys([*(step.lane for step in trace.steps), *[API_SERVER] * has_requests])]
+    lanes = [step.lane for step in trace.steps]
+    if any(is_api_object(change) for step in trace.steps for change in step.changes):
+        lanes.append(API_SERVER)
+    return [*dict.fromkeys(lanes)]
 
 
 def _add_with_messages(diagram: SequenceDiagram, trace: Trace, number: int) -> None:
