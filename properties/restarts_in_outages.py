@@ -25,7 +25,8 @@ from clusterproof.models.kubernetes.components import (
 from clusterproof.models.kubernetes.decisions.pod_lifecycle import should_container_be_restarted
 from clusterproof.models.kubernetes.state import Cluster, ContainerState, Pod
 from clusterproof.models.kubernetes.state.missing_keys import missing_keys
-from clusterproof.models.kubernetes.state.names import PodId
+from clusterproof.models.kubernetes.state.names import NodeId, PodId
+from clusterproof.models.kubernetes.state.pods import ENDED
 from clusterproof.properties.control_plane_loss import SURVIVE, exited_containers_come_back, is_degraded
 
 
@@ -36,8 +37,10 @@ def containers_restart_during_the_outage(c: Cluster, p: PodId) -> Whenever:
 
     It may wait if the built-in kubelet could not restart it either, as for variables from a Secret.
     """
-    waits = is_degraded(c) and _awaits_restart(c, p)
-    return Whenever(given=waits, then=not waits)
+    if not is_degraded(c):
+        return Whenever(given=False, then=True)
+    waits = _awaits_restart(c, p)
+    return Whenever(given=waits, then=not (waits or _lacks_container(c, p)))
 
 
 RESTARTS_IN_OUTAGES = attrs.evolve(
@@ -54,6 +57,18 @@ def with_restarts_in_outages(properties: Sequence[Property[Any]]) -> tuple[Prope
     return *properties[:after], RESTARTS_IN_OUTAGES, *properties[after:]
 
 
+def _lacks_container(c: Cluster, p: PodId) -> bool:
+    """Whether a working kubelet has no container for a pod. To remove one that has exited is no restart."""
+    pod = c.pods.get(p)
+    if p in c.containers or pod is None or pod.node is None or pod.deleting or pod.phase in ENDED:
+        return False
+    return _is_working(c, pod.node)
+
+
+def _is_working(c: Cluster, n: NodeId) -> bool:
+    return kubelet.kubelet_runs(c, n) and c.machines[n].runtime and c.machines[n].synced
+
+
 def _awaits_restart(c: Cluster, p: PodId) -> bool:
     """Whether the built-in kubelet would bring exited containers of a pod back, at the latest after their back-off.
 
@@ -66,8 +81,7 @@ def _awaits_restart(c: Cluster, p: PodId) -> bool:
     has_exited_sidecars = p in c.scope.sidecar_pods and container.sidecars_exited
     if container.state is not ContainerState.EXITED and not has_exited_sidecars:
         return False
-    machine = c.machines[container.node]
-    if container.heard or not (kubelet.kubelet_runs(c, container.node) and machine.runtime and machine.synced):
+    if container.heard or not _is_working(c, container.node):
         return False
     return _may_restart_sidecars(c, p, pod) if has_exited_sidecars else _may_restart_container(c, p, pod)
 

@@ -39,6 +39,7 @@ def result_of(exploration: Exploration, *, profile_name: str) -> CheckResult:
     tallies = dict(sorted(exploration.tallies.items()))
     faults = {f"{i.component}.{i.name}" for i in first.instances if i.fault}
     taken = Counter({f"{i.component}.{i.name}": 0 for i in first.instances if not i.is_expiry})
+    taken.update(dict.fromkeys(first.system.if_idle, 0))  # these count even if they have no instances
     marks = Counter(dict.fromkeys(declared_marks(first), 0))
     for scope, tally in tallies.items():
         marks.update(tally.marks)

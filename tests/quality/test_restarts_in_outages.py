@@ -93,11 +93,19 @@ def retry_until_the_apiserver_answers(c, n, p):
         container.back_off = Timer(10)
 
 
+def remove_and_start_anew(c, n, p):
+    """Remove an exited container. Starting a new one needs the API server."""
+    container = require(c.containers.get(p))
+    require(container.node == n and container.state is ContainerState.EXITED)
+    del c.containers[p]
+
+
 KUBELETS = {
     restart_as_built_in: Verdict.PROVED,
     restart_after_a_pause: Verdict.PROVED,
     restart_only_with_the_apiserver: Verdict.REFUTED,
     retry_until_the_apiserver_answers: Verdict.REFUTED,
+    remove_and_start_anew: Verdict.REFUTED,
 }
 SEARCHES = {
     "reference": ("timed", {"engine": "reference", "reductions": False}),
@@ -140,10 +148,22 @@ def test_the_flawed_kubelet_fails_and_the_mended_one_passes(tmp_path):
 
 
 @pytest.mark.parametrize("events", [(), "all"])
-def test_explore_finds_a_kubelet_that_tries_for_ever(events):
+@pytest.mark.parametrize("function", [retry_until_the_apiserver_answers, remove_and_start_anew])
+def test_explore_finds_a_kubelet_that_waits(function, events):
     """Random walks and scenarios both leave out the return of the control plane."""
     with pytest.raises(PropertyFailed, match=f"REFUTED {SURVIVE}"):
-        explore(web(retry_until_the_apiserver_answers, events=events), seed=1, bounds=Bounds(seconds=600))
+        explore(web(function, events=events), seed=1, bounds=Bounds(seconds=600))
+
+
+@pytest.mark.parametrize(
+    ("options", "fault"), [({"workers": 1}, "reboot-node"), ({"control_planes": 3}, "crash-container")]
+)
+def test_the_built_in_kubelet_raises_no_alarm(options, fault):
+    """A container that is lost with its machine waits for the API server, and with three of them nothing waits."""
+    faults = {"stop-control-plane": 1, "crash-container": 1, fault: 1}
+    system = small_system(deployment(), faults=faults, properties=[SURVIVE], **options)
+
+    assert check_system(plant(system, replace={RESTART: restart_as_built_in})).verdict is Verdict.PROVED
 
 
 def test_variables_from_a_secret_may_wait():

@@ -14,7 +14,7 @@ from clusterproof.limits import LimitKind
 from clusterproof.models.kubernetes.check_scope import USER_ACTIONS
 from clusterproof.models.kubernetes.custom import controller_system, process
 from clusterproof.properties.nodes import no_double_binding
-from clusterproof.testing import SpecWarning, Verdict, check, check_system, system_from
+from clusterproof.testing import SpecWarning, Verdict, check, check_system, explore, system_from
 
 pytestmark = pytest.mark.slow
 
@@ -56,6 +56,13 @@ def test_scaling_needs_another_size(tmp_path, sizes, verdict):
 
     assert result.verdict is verdict
     assert all("scales=" in one.reason for one in result.properties if one.verdict is Verdict.UNDETERMINED)
+
+
+@pytest.mark.parametrize("name", ["drain", "scale"])
+def test_explore_warns_of_such_an_action(name):
+    """Its report lists the budget all the same."""
+    with pytest.warns(SpecWarning, match=f"user.{name} never happened"):
+        explore(otofu_system(controller(), actions={name: 1}), examples=3, seed=1)
 
 
 def test_pytest_warns_of_a_command_that_never_happens():

@@ -3,9 +3,9 @@
 from __future__ import annotations
 
 import pytest
-from support.kubernetes.clusters import CPU, deployment, quota
+from support.kubernetes.clusters import CPU, autoscaler, deployment, quota
 
-from clusterproof import Claims, Component, SpecError, claim, eventually_always, label, process, require, weak
+from clusterproof import Bounds, Claims, Component, SpecError, claim, eventually_always, label, process, require, weak
 from clusterproof.testing import (
     Cluster,
     DeploymentId,
@@ -98,3 +98,16 @@ def test_a_size_that_the_model_cannot_have_is_an_error(search, events, replicas,
     """The pool of pods is fixed before the search."""
     with pytest.raises((SpecError, PropertyFailed), match=message):
         search(system_from(manifests=deployment(), components=[scaler(replicas)], faults=QUIET, events=events))
+
+
+def test_events_do_not_hide_the_fight_with_an_autoscaler():
+    """They replace the autoscaler by a fixed size, so the error names the setting that keeps it."""
+
+    def system(**settings):
+        documents = [deployment(container=CPU), autoscaler(1, 2)]
+        return system_from(manifests=documents, components=[scaler(3)], events="container-crash", settings=settings)
+
+    with pytest.raises((SpecError, PropertyFailed), match='"autoscaled": "by-demand"'):
+        check(system(workers=1))
+    with pytest.raises(PropertyFailed, match="REFUTED replicas-converge"):
+        check(system(workers=1, autoscaled="by-demand"), bounds=Bounds(states=3_000))

@@ -293,6 +293,9 @@ class WholeCluster:
         inputs = self.inputs_for(request)
         known, names = (inputs, None) if self._has_own_nodes(request) else (self.inputs, self._object_names)
         scope = with_own_actions(cluster_scope(with_manifests(request), known, names), self.own)
+        if self.own and fixed_size(request):
+            user_actions = attrs.evolve(scope.user_actions, without_autoscaler=frozenset(self.sizes))
+            scope = attrs.evolve(scope, user_actions=user_actions)
         if not request.group:
             return scope
         return attrs.evolve(scope, user_actions=restricted_actions(scope.user_actions, inputs.applied))

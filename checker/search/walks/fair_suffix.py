@@ -212,9 +212,10 @@ def violations_without_fairness(context: WalkContext, run: Path) -> list[Counter
     for status in (each for each in context.monitor.open_endings() if each.instance.prop.without_fairness):
         unfair = unfair_for(context.compiled, status.instance.prop)
         for number in (number for number, (taken, _) in enumerate(run.steps) if taken.number in unfair):
-            judgement = context.memo.judge(status.instance, run.rows[number])
-            if judgement.given and not judgement.good and not status.broken:
-                walked = Path(steps=run.steps[:number], rows=run.rows[: number + 1])
+            if status.broken or context.memo.judge(status.instance, run.rows[number]).good:
+                continue
+            walked = Path(steps=run.steps[:number], rows=run.rows[: number + 1])
+            if is_pending_on(context, status.instance, walked.rows):
                 rng = random.Random(0)  # noqa: S311  (a sample, not a secret)
                 suffix = fair_suffix(context, walked.rows[-1], rng, MAX_STATES, unfair)
                 found += _violations_at_the_end(context, walked, suffix, [status])

@@ -58,6 +58,7 @@ def refuse_unsupported_values(c: Cluster, action: str) -> None:
             raise SpecError(f"{what}, which the model does not support.\n  {rule.advice}")
         if collection == "deployments":
             _refuse_more_than_its_pods(c, key, action)
+            _refuse_scaling_without_its_autoscaler(c, key, action)
 
 
 def _refuse_more_than_its_pods(c: Cluster, d: DeploymentId, action: str) -> None:
@@ -67,6 +68,17 @@ def _refuse_more_than_its_pods(c: Cluster, d: DeploymentId, action: str) -> None
         what = f"the step {action} scales {c.scope.full_name_of(d)} to {replicas}"
         advice = f"scale to at most {most}, or write more replicas in the manifest"
         raise SpecError(f"{what}, but the model has only {most} pods for it.\n  {advice}")
+
+
+def _refuse_scaling_without_its_autoscaler(c: Cluster, d: DeploymentId, action: str) -> None:
+    """Under events, an autoscaler is assumed to keep one size. The real one would undo the step."""
+    name = c.scope.full_name_of(d)
+    if name not in c.scope.user.without_autoscaler:
+        return
+    sizes = (*(each.replicas for each in c.scope.deployments[d]), *c.scope.user.scales.get(d, ()))
+    if c.deployments[d].replicas not in sizes:
+        what = f"the step {action} scales {name}, whose autoscaler this check replaces by a fixed size"
+        raise SpecError(f'{what}.\n  add settings={{"autoscaled": "by-demand"}} to system_from')
 
 
 def _written_fields(c: Any) -> Iterator[_Field]:

@@ -44,6 +44,8 @@ class UserActions:
     """How many pods a Deployment may have for each replica, including the pods that are being replaced."""
     has_own_components: bool = False
     """Whether a test has added components, which may name any node or pod."""
+    without_autoscaler: frozenset[str] = frozenset()
+    """The workloads that these components must not scale, because a fixed size stands for their autoscalers."""
 
     @property
     def may_drain(self) -> bool:
