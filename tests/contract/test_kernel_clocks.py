@@ -102,6 +102,7 @@ def test_a_goal_may_need_a_step_between_two_timers() -> None:
 
 
 @pytest.mark.slow
+@pytest.mark.filterwarnings("ignore:client.blink never happened")
 def test_a_proof_says_if_its_allowance_has_ended(monkeypatch: pytest.MonkeyPatch) -> None:
     """The verdict stays, and a test warns; timing="ticks" gives no proof without the whole search."""
     monkeypatch.setattr(finer_clocks, "PROOF_STATES", 20)
@@ -115,6 +116,7 @@ def test_a_proof_says_if_its_allowance_has_ended(monkeypatch: pytest.MonkeyPatch
     assert testing.check(ticking).caveats == {}
 
 
+@pytest.mark.filterwarnings("ignore:client.blink never happened")
 def test_a_reached_goal_says_if_a_claim_may_be_missing(monkeypatch: pytest.MonkeyPatch) -> None:
     """A state between two jumps may add a claim, so the proof has a limit if that search does not end."""
     monkeypatch.setattr(finer_clocks, "PROOF_STATES", 20)
@@ -125,10 +127,8 @@ def test_a_reached_goal_says_if_a_claim_may_be_missing(monkeypatch: pytest.Monke
         if s.is_stale:
             yield claim(s.blinks, "it blinks")
 
-    with pytest.warns(testing.SpecWarning) as warned:
+    with pytest.warns(testing.SpecWarning, match="PROVED, but steps were tried only when a timer was due"):
         testing.check(store(15, 2, expires))
-
-    assert any("PROVED, but steps were tried only when a timer was due" in str(each.message) for each in warned)
 
 
 @pytest.mark.parametrize("prop", [is_fresh, ends_fresh])
