@@ -24,6 +24,7 @@ from clusterproof.models.kubernetes.state.scope import ClusterScope
 from clusterproof.processes.process import Process
 from clusterproof.runtime.external_inputs import calls_user_code
 from clusterproof.runtime.records import everything_in, types_in
+from clusterproof.signatures import annotations_of
 from clusterproof.state_class import is_frozen
 
 KINDS = ("Deployment", "Rollout", "StatefulSet", "DaemonSet", "ReplicaSet", "Pod", "Job", "CronJob")
@@ -185,6 +186,8 @@ def _guarded(action: Action[Any]) -> Callable[..., object]:
             _refuse_pod_as_text(c, getattr(records[arguments[0]] if arguments else records, variable), variable, name)
         return result
 
+    # From Python 3.14 on, `wraps` loses annotations that were assigned, as those of the steps of a process are.
+    guarded.__annotations__ = dict(annotations_of(function))
     setattr(guarded, _IS_GUARDED, True)
     return guarded
 
