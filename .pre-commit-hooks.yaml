@@ -7,3 +7,12 @@
   always_run: true # a filter of files would skip a commit that only deletes some
   pass_filenames: false
   require_serial: true
+- id: clusterproof-prove
+  name: clusterproof prove
+  description: Prove that your Kubernetes workloads recover from rollouts, drains and failures
+  entry: clusterproof
+  args: [prove, --from, HEAD]
+  language: python
+  always_run: true
+  pass_filenames: false
+  require_serial: true

@@ -1,5 +1,5 @@
 name: clusterproof
-description: Which Services of a Kubernetes cluster go down, when, for how long, and what to change
+description: Prove that your Kubernetes workloads recover from rollouts, drains and failures
 branding:
   icon: activity
   color: blue
@@ -7,18 +7,18 @@ branding:
 inputs:
   args:
     description: >-
-      What to run, such as "drill --environment production --fetch --strict"; "" to only install clusterproof for
+      What to run, such as "prove" or "drill --environment production --fetch"; "" to only install clusterproof for
       later steps. Default: "drill -f ." with `compare` or a clusterproof.yaml, else only install
     default: auto
   compare:
     description: >-
-      "true" lets `drill` or `check` look at what a pull request, a merge queue or a push changes, and fail only on
-      what is new; other events cover everything. The outputs `news` and `comment` name the files for a comment
+      "true" lets `prove`, `check` or `drill` look at what a pull request, a merge queue or a push changes, and fail
+      only on what is new; other events cover everything. The outputs `news` and `comment` name the files for a comment
     default: "false"
   fail-on:
     description: >-
       "breakage" fails only for what needs no fault, and "outages" also for an outage after a fault.
-      Default: as clusterproof.yaml says, else "outages". It has no effect on `check`
+      Default: as clusterproof.yaml says, else "outages". It has no effect on `prove` and `check`
     default: ""
   run-commands:
     description: >-
@@ -119,7 +119,7 @@ runs:
         git diff --shortstat "$base" HEAD --  # a partial clone downloads the earlier files for this
         echo "revision=$base" >> "$GITHUB_OUTPUT"
         name=comment
-        if [[ $ARGS =~ ^[[:space:]]*check ]]; then name=check-comment; fi  # a job may run both commands
+        if [[ $ARGS =~ ^[[:space:]]*(prove|check) ]]; then name=check-comment; fi  # a job may run both commands
         echo "comment=$RUNNER_TEMP/clusterproof-$name.md" >> "$GITHUB_OUTPUT"
         rm -f "$RUNNER_TEMP/clusterproof-news-$ID.json"  # an earlier step must not answer for one that crashes
         echo "news=$RUNNER_TEMP/clusterproof-news-$ID.json" >> "$GITHUB_OUTPUT"
@@ -153,7 +153,7 @@ runs:
         except ValueError as error:
             print(f"::error::args: {error}; write them as in a shell", file=sys.stderr)
             sys.exit(2)
-        if os.environ.get("FAIL_ON") and words[:1] != ["check"]:
+        if os.environ.get("FAIL_ON") and words[:1] not in (["prove"], ["check"]):
             words += ["--fail-on", os.environ["FAIL_ON"]]
         if os.environ.get("BASE"):
             words += ["--from", os.environ["BASE"], "--comment", os.environ["COMMENT"], "--news", os.environ["NEWS"]]

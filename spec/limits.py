@@ -64,10 +64,7 @@ class LimitKind(Enum):
     ONLY_NODE = Effect.WEAKENS, "you cannot lose your only {detail}, because its pods would wait until it returns"
     LIKELY_LEADER = (
         Effect.IS_NAMED,
-        (
-            "{about} might exit while the API server is down, because it probably uses leader election. Annotate it "
-            'with clusterproof/needs: "kubernetes: requests" (it exits) or "kubernetes: nothing"'
-        ),
+        "{about} might exit while the API server is down, because it probably uses leader election",
     )
     UNSEARCHED_EVENT = (
         Effect.IS_NAMED,
@@ -176,6 +173,8 @@ class Limit:
     """Whole sentences that say what to do, unless the text of the kind says so."""
     others: str = ""
     """Further objects with the same limit, if a report tells it only once."""
+    annotation_advice: str = ""
+    """Whole sentences that say which annotation settles it. The first screen leaves them out."""
 
     def __str__(self) -> str:
         text = self.kind.sentence  # a name at its beginning keeps its case
@@ -199,7 +198,7 @@ class Limit:
         return self._completed(self.kind.sentence)
 
     def _completed(self, text: str) -> str:
-        sentences = [f"{text.format(about=self.about, detail=self.detail)}.", self.advice]
+        sentences = [f"{text.format(about=self.about, detail=self.detail)}.", self.advice, self.annotation_advice]
         if self.others:
             sentences.append(f"The same applies to {self.others}.")
         return " ".join(filter(None, sentences))

@@ -14,12 +14,18 @@ from clusterproof.checker.cli.ray_option import add_ray_option
 from clusterproof.checker.cli.shared_options import add_cores_option, add_finding_options, add_list
 from clusterproof.checker.request import request as requests
 from clusterproof.checker.request.errors import UsageError, unknown
+from clusterproof.checker.request.programs import STANDARD_INPUT
 from clusterproof.checker.request.request import DRAIN, ActionChoice, Request
 
 TARGET_HELP = "a built-in system, a check file, a folder of manifests, or FILE.py:system"
+PATH_HELP = (
+    "manifests, a folder, a chart, a dump, a check file, or - for standard input; "
+    "default: the nearest clusterproof.yaml, or else this folder"
+)
 
 GROUPS = {
     "find what goes wrong": {
+        "prove": "commands.prove",
         "check": "commands.check",
         "explore": "commands.explore",
         "drill": "commands.drill",
@@ -80,11 +86,20 @@ def parse(argv: Sequence[str]) -> argparse.Namespace:
     if first is not None and first not in COMMANDS and not {"-h", "--help", "--version"} & set(words):
         raise unknown("command", first, COMMANDS)
     parser = command_parser()
-    options = parser.parse_args(words)
+    options, rest = parser.parse_known_args(words)
+    if options.command == "prove":  # argparse takes only the paths that stand side by side
+        options.paths = [*options.paths, *filter(_is_path, rest)]
+        rest = [word for word in rest if not _is_path(word)]
+    if rest:
+        parser.error(f"unrecognized arguments: {' '.join(rest)}")
     if options.command is None:
         parser.print_help()
         raise SystemExit(2)
     return options
+
+
+def _is_path(word: str) -> bool:
+    return word == STANDARD_INPUT or not word.startswith("-")
 
 
 def command_parser() -> argparse.ArgumentParser:
@@ -125,19 +140,7 @@ def _add_searches(commands: argparse._SubParsersAction[Parser]) -> None:
     needs.add_argument("target", metavar="TARGET", nargs="?", default="", help="a check file or a folder of manifests")
     add_input_options(needs)
     needs.add_argument("--traces", metavar="FILE", default="", help="read the dependencies from a service graph")
-    check = commands.add_parser("check", help="prove or refute properties, for any order of events")
-    _split_help(check, search_help.CHECK)
-    _add_target(check)
-    _add_event(check)
-    check.add_argument(
-        "--from",
-        dest="earlier",
-        metavar="REVISION|PATH",
-        help="search only what has changed since this git revision, folder or file; only what is new fails",
-    )
-    _add_drain(check)
-    _add_search_options(check)
-    _add_result_options(check, has_from=True)
+    _add_checks(commands)
     explore = commands.add_parser("explore", help="search for counterexamples at random, where a check takes too long")
     _split_help(explore, search_help.EXPLORE)
     _add_target(explore, seconds=45)
@@ -152,13 +155,36 @@ def _add_searches(commands: argparse._SubParsersAction[Parser]) -> None:
     comment = commands.add_parser(
         "comment", help="print one comment on a change, from a check and a drill", epilog=help_texts.COMMENT
     )
-    add_list(comment, "--check", "FILE", "a file that check --news was to write; may be repeated")
+    add_list(comment, "--check", "FILE", "a file that prove --news or check --news was to write; may be repeated")
     add_list(comment, "--drill", "FILE", "the same for a drill")
 
 
-def _split_help(parser: Parser, texts: search_help.SearchHelp) -> None:
+def _add_checks(commands: argparse._SubParsersAction[Parser]) -> None:
+    """The commands `prove` and `check`, which have the same options."""
+    prove = commands.add_parser("prove", help="prove that your workloads recover from rollouts, drains and failures")
+    _split_help(prove, search_help.PROVE, "[PATH...]")
+    prove.add_argument("paths", metavar="PATH", nargs="*", help=PATH_HELP)
+    prove.set_defaults(target="")
+    _add_scope(prove)
+    check = commands.add_parser("check", help="check a specification, or the properties and faults that you name")
+    _split_help(check, search_help.CHECK)
+    _add_target(check)
+    for each in (prove, check):
+        _add_event(each)
+        each.add_argument(
+            "--from",
+            dest="earlier",
+            metavar="REVISION|PATH",
+            help="search only what has changed since this git revision, folder or file; only what is new fails",
+        )
+        _add_drain(each)
+        _add_search_options(each)
+        _add_result_options(each, has_from=True)
+
+
+def _split_help(parser: Parser, texts: search_help.SearchHelp, arguments: str = "[TARGET]") -> None:
     """Give a command with many options a short --help, and --help-all."""
-    parser.usage = "%(prog)s [TARGET] [options]"
+    parser.usage = f"%(prog)s {arguments} [options]"
     parser.make_help = partial(search_help.short_help, parser, texts)
     parser.add_argument("--help-all", action=search_help.HelpAll, nargs=0, const=texts, help="show all options")
 
@@ -226,7 +252,7 @@ def _add_trace_commands(commands: argparse._SubParsersAction[Parser]) -> None:
     _add_python(replay)
     add_consent_options(replay)
     pin = commands.add_parser("pin", help="turn a trace into a regression test")
-    pin.add_argument("trace", metavar="TRACE", help="a file that check --out or pytest has written")
+    pin.add_argument("trace", metavar="TRACE", help="a file that --out or pytest has written")
     pin.add_argument("directory", metavar="DIR", help="the folder of your tests")
     _add_python(pin)
     add_consent_options(pin)
@@ -406,7 +432,7 @@ def request_of(options: argparse.Namespace) -> Request:
         **inputs,
         actions=tuple(ActionChoice(action="drain", object_name=n, place=DRAIN) for n in getattr(options, "drain", ())),
         accept=tuple(getattr(options, "accept", ())),
-        events=tuple(options.event) if options.command in ("check", "explore") else (),
+        events=tuple(options.event) if options.command in ("prove", "check", "explore") else (),
         faults=requests.parse_faults(options.fault),
         settings=settings,
         properties=tuple(options.property),

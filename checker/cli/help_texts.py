@@ -3,13 +3,13 @@
 from __future__ import annotations
 
 DESCRIPTION = """\
+  clusterproof prove                     Does every workload in this folder recover from each event?
+  clusterproof drill -f .                Which Services go down meanwhile, and for how long?
+  clusterproof explore -f . --event all  Does a random mix of several events break it?
+
 clusterproof is a declarative state-machine specification language and model checker for Python,
 with a model of Kubernetes. It finds rollouts that hang, drains that block, and workloads that never
 come back after a node fails.
-
-  clusterproof check -f k8s/ --event all    Does everything recover, in every order of steps?
-  clusterproof explore -f k8s/ --event all  Does a random mix of several events break it?
-  clusterproof drill -f k8s/                Which Services go down meanwhile, and for how long?
 """
 
 OPTIONS = """\
@@ -25,15 +25,29 @@ exit codes:
   4  an internal error, or your own code raised an exception or is impure
 """
 
-CHECK_EXAMPLES = """\
+PROVE_EXAMPLES = """\
 examples:
-  clusterproof check hello-server --event all    try the built-in example
-  clusterproof check -f k8s/ --event all         do your manifests recover from each event?
-  clusterproof check --live --event worker-lost  can your cluster lose a node?
-  clusterproof check -f k8s/                     do your Services stay up when a container crashes?
-  clusterproof check                             check what the nearest clusterproof.yaml asks for
-  clusterproof check --from origin/main          the same, but fail only on what is new
-  clusterproof check bridge.py:system            check a system that you wrote in Python
+  clusterproof prove hello-server                try the built-in example
+  clusterproof prove                             do the workloads here recover from each event?
+  clusterproof prove chart/ --values prod.yaml   the same for a Helm chart
+  clusterproof prove --from origin/main          what does a change break?
+  clusterproof prove --live --event worker-lost  can your cluster lose a node?
+"""
+
+PROVE_DEFAULTS = """\
+prove is check with other defaults. For a cluster, it adds --event all unless you name an event, a
+fault, an action or a property, and it only simulates a search that is too large. With --from, the
+rollout of a changed pod template must finish, even if it would also have hung before the change.
+"""
+
+CHECK_EXAMPLES = """\
+To check that your workloads recover from rollouts, drains and failures, use clusterproof prove.
+
+examples:
+  clusterproof check bridge.py:system              check a system that you wrote in Python
+  clusterproof check -f k8s/                       do Services stay up when a container crashes?
+  clusterproof check -f k8s/ --fault crash-node=1  do they stay up when a node fails?
+  clusterproof check checks.yaml                   check what a check file asks for
 """
 
 STRICT = """\
@@ -132,7 +146,7 @@ machine only. Ctrl-C ends it.
 
 COMMENT = """\
 example:
-  clusterproof check --from origin/main --event all --news check.json
+  clusterproof prove --from origin/main --news check.json
   clusterproof drill --from origin/main --news drill.json
   clusterproof comment --check check.json --drill drill.json
 

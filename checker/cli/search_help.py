@@ -1,4 +1,4 @@
-"""The help of `check`, `explore` and `drill`: `--help` fits a screen, and `--help-all` has every option."""
+"""The help of the commands that search: `--help` fits a screen, and `--help-all` has every option."""
 
 from __future__ import annotations
 
@@ -21,6 +21,8 @@ class SearchHelp:
     """The texts around the options of one command."""
 
     examples: str
+    argument: str = "target"
+    """The name of its positional argument."""
     common: Sequence[str]
     """The options that most users need, in the order of the short help."""
     details: Sequence[str] = ()
@@ -30,6 +32,13 @@ class SearchHelp:
 
 
 MANIFESTS = ("-f", "-k", "--values", "--environment", "--fetch", "--live", "-n", "--nodes")
+PROVE = SearchHelp(
+    examples=help_texts.PROVE_EXAMPLES,
+    argument="paths",
+    common=("--values", "--fetch", "--live", "--nodes", "--event", "--from", "--workload", "-v", "--accept", "--html"),
+    details=[help_texts.PROVE_DEFAULTS, help_texts.STRICT],
+    exit_codes=help_texts.EXIT_CODES,
+)
 CHECK = SearchHelp(
     examples=help_texts.CHECK_EXAMPLES,
     common=(
@@ -66,7 +75,7 @@ def short_help(parser: argparse.ArgumentParser, texts: SearchHelp) -> str:
     """The text of --help."""
     actions = parser._actions  # noqa: SLF001  (argparse has no other way to list them)
     by_name = {name: action for action in actions for name in action.option_strings or [action.dest]}
-    rows = [_row(by_name[name]) for name in ("target", *texts.common, "--help-all")]
+    rows = [_row(by_name[name]) for name in (texts.argument, *texts.common, "--help-all")]
     options = "".join(["common options:\n", *rows])
     return "\n".join([parser.format_usage(), texts.examples, options, _event_names(texts), texts.exit_codes])
 

@@ -189,7 +189,7 @@ def code_rows(*traces: Trace) -> list[tuple[str, list[str]]]:
     codes = [*dict.fromkeys(code for each in traces for code in each.codes)]
     if set(codes) <= {UNKNOWN_CAUSE}:
         return []
-    return [("code", [printable(f"{', '.join(codes)} (see clusterproof check --explain {codes[0]})")])]
+    return [("code", [printable(f"{', '.join(codes)} (see clusterproof prove --explain {codes[0]})")])]
 
 
 def _false_since(trace: Trace) -> list[str]:

@@ -68,7 +68,7 @@ def built_in_request(name: str, request: Request) -> Request:
 
     directory = builtin.path(name)
     if request.manifests:
-        raise UsageError(f"give {name} or manifests, not both: clusterproof check -f {request.manifests[0]}")
+        raise UsageError(f"give {name} or manifests, not both: clusterproof prove {request.manifests[0]}")
     second: tuple[ActionChoice, ...] = ()
     if (directory / "second.yaml").is_file() and not any(each.action == "apply" for each in request.actions):
         second = (ActionChoice(action="apply", object_name=str(directory / "second.yaml")),)

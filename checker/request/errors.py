@@ -51,6 +51,13 @@ class UsageError(Exception):
         return error
 
 
+class NoWorkloadError(UsageError):
+    """The manifests have no workload to check."""
+
+    has_unread_parts: bool = False
+    """Whether something was left out that may have one."""
+
+
 def unknown(kind: str, word: str, known: Iterable[str], place: str = "", *, listed_by: str = "") -> UsageError:
     """The error for an unknown name, with the most similar known one.
 

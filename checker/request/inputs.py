@@ -100,7 +100,7 @@ class Inputs:
     def refuse_errors(self) -> None:
         """Raise UsageError for the first thing that could not be read."""
         if missing := headline(self.folders):
-            raise refusal(missing[0].lower() + missing[1:-1], self.folders)
+            raise refusal(UsageError(missing[0].lower() + missing[1:-1]), self.folders)
         for each in self.errors:
             error = UsageError(sentence(each))
             error.place = Place.of(each.source.file, each.source.line) if each.source else ""

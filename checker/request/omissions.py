@@ -7,7 +7,7 @@ import textwrap
 from collections import Counter
 from collections.abc import Iterable, Iterator, Sequence
 from pathlib import Path
-from typing import TYPE_CHECKING
+from typing import TYPE_CHECKING, TypeVar
 
 from clusterproof.assumption_kinds import ShortForm, SourceAssumption
 from clusterproof.checker.request.errors import UsageError, shown
@@ -24,6 +24,7 @@ MAX_KINDS = 5
 MAX_ENVIRONMENTS = 5
 MAX_UNITS = 3
 MAX_LISTED = 8
+E = TypeVar("E", bound=UsageError)
 
 
 def summary(omitted: Iterable[Omission]) -> str:
@@ -105,9 +106,8 @@ def _status(unit: Rendered) -> str:
     return ", ".join(parts)
 
 
-def refusal(text: str, deployed: Sequence[Deployed]) -> UsageError:
-    """The error for folders that give nothing to work on. It lists what was found, and the next command."""
-    error = UsageError(text)
+def refusal(error: E, deployed: Sequence[Deployed]) -> E:
+    """The error for folders that give nothing to work on, with notes on what was found, and on the next command."""
     rows = [row for each in deployed for row in unit_rows(each)]
     guessed = next((each.guessed_in for each in deployed if each.guessed_in), None)
     if guessed is not None or len(rows) > 1:
@@ -234,7 +234,7 @@ def rendering_assumptions(folders: Iterable[Deployed]) -> Iterator[str]:
         yield SourceAssumption(f"{which} is the same as the local one: {listed(pairs, MAX_UNITS)}.{failed}", short)
     looked_up = [(unit, each) for unit in units for each in unit.looked_up]
     if others := [(unit, each) for unit, each in looked_up if each.kind != "Secret"]:
-        yield SourceAssumption(f"Helm's `lookup` finds nothing, which may {_effects(others)}.")
+        yield f"Helm's `lookup` finds nothing, which may {_effects(others)}."
     if secrets := [(unit, each) for unit, each in looked_up if each.kind == "Secret"]:
         yield f"Helm's `lookup` finds no earlier passwords, which may {_effects(secrets)}."
 

@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 import argparse
+import re
 from collections.abc import Iterator
 
 import shtab
@@ -14,7 +15,7 @@ def run(options: argparse.Namespace) -> int:
     """Print the script."""
     parser = command_parser()
     for action in _actions(parser):
-        words = f"{action.metavar or ''}".replace("TRACE", "FILE").replace("TARGET", "FILE")
+        words = re.sub("TRACE|TARGET|PATH", "FILE", f"{action.metavar or ''}")
         completed = shtab.FILE if "FILE" in words else shtab.DIRECTORY if "DIR" in words else None
         if completed and action.nargs != argparse.REMAINDER:
             action.complete = completed  # type: ignore[attr-defined]  # shtab reads it

@@ -23,7 +23,7 @@ def run(_options: argparse.Namespace) -> int:
     """Print the lists."""
     terminal = Terminal.of(sys.stdout)
     sections = (
-        ("Built-in systems: clusterproof check NAME", [(name, builtins.doc(name)) for name in builtins.names()]),
+        ("Built-in systems: clusterproof prove NAME", [(name, builtins.doc(name)) for name in builtins.names()]),
         ("Properties of clusters: --property NAME", _properties()),
         ("Faults of clusters: --fault NAME=N, which happen up to N times", _faults()),
         ("What the user of the cluster may do; write it in a check file, as actions: [{drain: NODE}]", _commands()),

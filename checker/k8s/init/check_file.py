@@ -40,7 +40,7 @@ _ANSWERS = """\
 # Files and objects in the sources that you do not deploy.
 # exclude: [k8s/debug.yaml, Job/migrate]
 
-# The events after which `check`, `explore` and pytest verify that every workload recovers.
+# The events after which `prove`, `explore` and pytest verify that every workload recovers.
 events: all
 
 # If a full search is too large, only simulate the event. The value `search` continues the search.

@@ -90,7 +90,7 @@ def _unchecked_lines(trial: Trial, unread: Sequence[Omission]) -> Iterator[str]:
     proposal, manifests = trial.proposal, trial.manifests
     if trial.invalid:
         count = counted(len(trial.invalid), "invalid object")
-        yield f"{count}. Correct each, or add it to `exclude`. Until then, `check` fails."
+        yield f"{count}. Correct each, or add it to `exclude`. Until then, `prove` fails."
         yield "  The workflow fails only for newly invalid objects."
     commands = [each for each in proposal.entries if each.problem and each.source.kind == COMMAND]
     if broken := sum(bool(each.problem) for each in proposal.entries) - len(commands):
@@ -103,7 +103,7 @@ def _unchecked_lines(trial: Trial, unread: Sequence[Omission]) -> Iterator[str]:
     if doubts := sum(bool(each.doubt) for each in proposal.entries):
         yield f"{counted(doubts, 'source')} that might not be deployed. Uncomment each that you deploy."
     if unread:
-        yield f"{summary(unread)}. For details, run `clusterproof check -v`."
+        yield f"{summary(unread)}. For details, run `clusterproof prove -v`."
     if jobs := len(manifests.jobs) + len(manifests.cron_jobs):
         yield f"{jobs} {'Job or CronJob' if jobs == 1 else 'Jobs or CronJobs'}, as a Job does not have to run again."
 
@@ -119,7 +119,7 @@ def _environment(trial: Trial) -> str:
     if problems := sum(bool(each.problem) for each in proposal.entries) + len(proposal.unreadable_files):
         parts.append(f"{counted(problems, 'part')} left out (the file says why)")
     if trial.invalid:
-        parts.append(f"{counted(len(trial.invalid), 'invalid object')}, for which `check` fails")
+        parts.append(f"{counted(len(trial.invalid), 'invalid object')}, for which `prove` fails")
     return "; ".join(parts)
 
 

@@ -25,13 +25,14 @@ jobs:
     timeout-minutes: $minutes
 ${fetch}    steps:
       - uses: actions/checkout@v6
+$checks
       - uses: OWNER/clusterproof@main
         id: drill
+        if: ${{ !cancelled() }}
         with:
           $drill
           compare: true
           fail-on: breakage # overrides clusterproof.yaml
-$checks
       # This step posts the comment, even after a timeout. A fork cannot post, so see the job's summary there.
       - if: ${{ always() && github.event.pull_request.head.repo.full_name == github.repository }}
         env:
@@ -84,16 +85,16 @@ _FETCH = f"""\
 
 @frozen(kw_only=True)
 class CheckStep:
-    """One run of `check` in the workflow."""
+    """One run of `prove` in the workflow."""
 
     environment: str = ""
     """Empty if there is no choice."""
-    has_events: bool
-    """Whether the check file names some for it."""
+    needs_events: bool = False
+    """Whether the check file names a question without events for it, so that `prove` would add none."""
 
 
 def workflow_text(folder: str, checks: Sequence[CheckStep], *, has_commands: bool, has_remotes: bool) -> str:
-    """A workflow for GitHub that drills and checks each change.
+    """A workflow for GitHub that checks and drills each change.
 
     has_remotes: whether some parts are only read with --fetch.
     """
@@ -108,8 +109,8 @@ def workflow_text(folder: str, checks: Sequence[CheckStep], *, has_commands: boo
     steps = [_RENEW] if any(each.environment for each in checks) else []
     for name, check in zip(names, checks, strict=True):
         options = [f"--environment={_quoted(check.environment)}"] if check.environment else []
-        options += [] if check.has_events else ["--event all"]
-        steps.append(Template(_CHECK).safe_substitute(name=name, args=args("check", *options)))
+        options += ["--event all"] if check.needs_events else []
+        steps.append(Template(_CHECK).safe_substitute(name=name, args=args("prove", *options)))
     return Template(_WORKFLOW).safe_substitute(
         minutes=MINUTES_PER_COMMAND * (1 + len(checks)),
         fetch=_FETCH if has_remotes else "",

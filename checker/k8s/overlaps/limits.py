@@ -16,7 +16,7 @@ from clusterproof.groups import grouped
 from clusterproof.limits import Limit, LimitKind
 from clusterproof.models.kubernetes.api.needs import API_SERVER
 from clusterproof.models.kubernetes.api.refs import Ref
-from clusterproof.models.kubernetes.explain.other_programs import ASSUMED_TO, other_programs
+from clusterproof.models.kubernetes.explain.other_programs import other_programs
 from clusterproof.models.kubernetes.setup.workloads import full_name, template_of, workloads_of
 
 EVERY_SUBJECT = "*"
@@ -51,9 +51,9 @@ def _elections(facts: Facts) -> Iterator[tuple[str, Limit]]:
     """They are no facts, because they matter only to the commands that stop the control plane."""
     for workload in workloads_of(with_always_followed_needs(facts.manifests, facts.dependencies)):
         about = full_name(workload)
-        for role, name in other_programs(template_of(workload).spec):
-            if role == "leader-election":
-                yield about, Limit(LimitKind.UNMODELLED_PROGRAM, about, ASSUMED_TO[role].format(name=name))
+        for program in other_programs(template_of(workload).spec):
+            if program.role == "leader-election":
+                yield about, program.limit(about)
 
 
 def _preemptions(cluster: DrilledCluster) -> Iterator[tuple[str, Limit]]:

@@ -3,25 +3,29 @@
 from __future__ import annotations
 
 from collections import Counter
-from collections.abc import Callable
+from collections.abc import Callable, Iterator
 from contextlib import chdir
 from pathlib import Path
 
 import attrs
 
+from clusterproof.checker.k8s.cluster.facts.hooks import recreated_by
 from clusterproof.checker.k8s.mistakes.changes.comparison import Change
 from clusterproof.checker.k8s.mistakes.of_change import with_mistakes_of_change
+from clusterproof.checker.k8s.recovery.caveats.additions import named_starts
 from clusterproof.checker.k8s.recovery.cells import cells_of
 from clusterproof.checker.k8s.recovery.group_keys import GroupKeys
 from clusterproof.checker.k8s.recovery.plan import EventPlan, WorkloadGroup
 from clusterproof.checker.k8s.recovery.proving import check_events
-from clusterproof.checker.k8s.recovery.questions import Question
+from clusterproof.checker.k8s.recovery.questions import ROLLOUT, Question
 from clusterproof.checker.k8s.recovery.room.shared_drains import SharedDrains
-from clusterproof.checker.k8s.recovery.selection import with_only_cells
+from clusterproof.checker.k8s.recovery.selection import with_only, with_only_cells
+from clusterproof.checker.reports.conclusion.answers import Answer
 from clusterproof.checker.reports.conclusion.baseline import EarlierFindings
 from clusterproof.checker.reports.conclusion.expected import findings_of
 from clusterproof.checker.reports.conclusion.unread import errors_of
 from clusterproof.checker.reports.terminal.progress import ProgressLine
+from clusterproof.checker.request.request import Request
 from clusterproof.checker.request.subject import Preparation, Subject
 from clusterproof.checker.results.account import Entry, WhyOpen
 from clusterproof.checker.results.cell import CellKey, EventCell
@@ -32,8 +36,12 @@ from clusterproof.checker.results.verdict import Verdict
 from clusterproof.checker.running.one_check import OneCheck, with_time_left
 from clusterproof.data_classes import frozen
 from clusterproof.models.kubernetes.api.omissions import Omission, Reason
+from clusterproof.models.kubernetes.api.refs import Ref
+from clusterproof.models.kubernetes.setup.workloads import full_name, workloads_of
+from clusterproof.properties.workloads import CONVERGE
 
 _OF_OBJECTS = (Reason.REFUSED, Reason.DOUBTFUL, Reason.VARIABLE)
+_STARTS_THE_ROLLOUT = "The flaw is older than this change, but the new pod template starts the rollout that hangs."
 
 
 @frozen(kw_only=True, eq=False)
@@ -49,13 +57,25 @@ class EarlierVersion:
     """Why it could not be read; empty if it could, or did not exist."""
     compare: Callable[[Subject, Subject], Change] | None = None
     """Gives the change from its subject to another one."""
+    judges_rollouts: bool = False
+    """Whether each rollout that the change starts must finish, even if it would also have hung in this version."""
+    adds_rollouts: bool = False
+    """Whether the user has named only other events, so that only those rollouts are checked."""
+    rollouts: frozenset[CellKey] = frozenset()
+    """The cells of those rollouts, after `compared_with`."""
 
-    def with_mistakes(self, new: Subject) -> Subject:
-        """The new version, with the mistakes that only the change shows, such as a refused update."""
+    def with_rollouts(self, request: Request) -> Request:
+        """The request for either version, with the events that the comparison needs."""
+        return attrs.evolve(request, events=(*request.events, ROLLOUT)) if self.adds_rollouts else request
+
+    def compared_with(self, new: Subject) -> tuple[EarlierVersion, Subject]:
+        """This version with its `rollouts`, and the new one with the mistakes that only the change shows."""
         if self.subject is None or self.compare is None or new.mistakes is None:
-            return new
+            return self, new
         change = self.compare(self.subject, new)
-        return attrs.evolve(new, mistakes=with_mistakes_of_change(new.mistakes, change, new.request))
+        rollouts = frozenset((name, ROLLOUT) for name in _rolled_out(change) if self.judges_rollouts)
+        mistakes = with_mistakes_of_change(new.mistakes, change, new.request)
+        return attrs.evolve(self, rollouts=rollouts), attrs.evolve(new, mistakes=mistakes)
 
     @property
     def mistakes(self) -> set[MistakeKey]:
@@ -67,7 +87,9 @@ class EarlierVersion:
 
         whole: the new version with all its questions, of which the user has `selected` some.
         """
-        plan, unchanged = EventPlan.of(selected), self._unchanged_cells(whole)
+        if self.adds_rollouts:
+            selected = with_only(selected, lambda _, e: e.event != ROLLOUT or (e.workload, ROLLOUT) in self.rollouts)
+        plan, unchanged = EventPlan.of(selected), self._unchanged_cells(whole) - self.rollouts
         # Left alone in the plan, idle groups would be searched, although the whole check leaves them out.
         wanted = cells_of(attrs.evolve(plan, groups=tuple(plan.searched)))
         subject = with_only_cells(selected, {*wanted} - unchanged)
@@ -126,7 +148,26 @@ class EarlierVersion:
             subject = with_only_cells(self.subject, refuted)
             subject = with_time_left(subject, subject.request.all_bounds(), Preparation(started=progress.started))
             earlier = check_events(subject, attrs.evolve(check, stop_at_first=False, checkpoints=None), progress)
-            return findings_of(earlier, subject)
+            return {key: self._as_known(each) for key, each in findings_of(earlier, subject).items()}
+
+    def _as_known(self, finding: Answer) -> Answer:
+        """An earlier finding with a note counts as new."""
+        if finding.name == CONVERGE and (finding.about, finding.after) in self.rollouts:
+            return attrs.evolve(finding, note=_STARTS_THE_ROLLOUT)
+        return finding
+
+
+def asks_for_rollouts(request: Request) -> bool:
+    """Whether the events of a request include rollouts."""
+    return ROLLOUT in named_starts(request)
+
+
+def _rolled_out(change: Change) -> Iterator[str]:
+    """The workloads whose pod template changes. One that is deleted and created again has no rollout."""
+    for each in workloads_of(change.after):
+        is_recreated = Ref.to(each) in change.replaced or recreated_by(each)
+        if change.changes(Ref.to(each), "spec", "template") and not is_recreated:
+            yield full_name(each)
 
 
 def _reopened_events(old: EventPlan, new: EventPlan, changed: set[str]) -> set[str]:

@@ -85,5 +85,5 @@ def last_line(outcome: ReportData, diagnostics: Sequence[Diagnostic] = ()) -> st
     if not outcome.subject.is_cluster:
         return line
     levels = Counter(each.level for each in diagnostics)
-    counts = ", ".join(counted(levels[each], each.value) for each in (Level.ERROR, Level.WARNING))
+    counts = ", ".join(counted(levels[each], each.value) for each in (Level.ERROR, Level.WARNING) if levels[each])
     return "; ".join(filter(None, (line, counts, outcome.simulated_count, unread_count(outcome.omitted))))

@@ -14,7 +14,7 @@ from clusterproof.checker.request.errors import UsageError
 from clusterproof.checker.results.diff import Diff, DiffLine, Mark
 from clusterproof.data_classes import frozen
 
-NO_ANSWER, NOT_READ = "no-answer", "not-read"
+NO_ANSWER, NOT_READ, REFUSED = "no-answer", "not-read", "refused"
 """The codes of the diagnostics for missing answers."""
 
 

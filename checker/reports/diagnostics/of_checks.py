@@ -13,7 +13,7 @@ from clusterproof.checker.reports.conclusion.mistakes import JudgedMistake
 from clusterproof.checker.reports.conclusion.reason import OF_STRICT, Reason
 from clusterproof.checker.reports.conclusion.report_data import ReportData
 from clusterproof.checker.reports.diagnostics.diagnostic import Diagnostic, FlawKey, Level
-from clusterproof.checker.reports.diagnostics.news import NO_ANSWER, NOT_READ, no_answer
+from clusterproof.checker.reports.diagnostics.news import NO_ANSWER, NOT_READ, REFUSED, no_answer
 from clusterproof.checker.reports.diagnostics.of_refutations import counterexample_diagnostics, unrecovered_diagnostics
 from clusterproof.checker.results.codes import DOUBTFUL_CHECK, DOUBTFUL_INPUT, EXCEPTION, STRICT
 from clusterproof.checker.results.reasons import Growth, parts_of, without_counts
@@ -65,7 +65,7 @@ def of_mistake(judged: JudgedMistake) -> Diagnostic:
 def _of_gap(gap: Gap) -> Diagnostic:
     if not gap.about:
         return Diagnostic(level=Level.ERROR, code=STRICT if gap.reason in OF_STRICT else NO_ANSWER, title=gap.text)
-    code = "refused" if gap.kind == "refused" else NOT_READ
+    code = REFUSED if gap.kind == "refused" else NOT_READ
     return Diagnostic(level=Level.ERROR, code=code, title=Verbatim(gap.text), keys=(FlawKey((code,), (gap.about,)),))
 
 

@@ -71,6 +71,9 @@ def _of_flaw(finding: Finding, answers: Sequence[Answer], outcome: ReportData) -
     code = next((each for each in first.codes if each != UNKNOWN_CAUSE and each in CODES), "")
     diffs: list[Diff] = []
     rows = [*_causes(finding, is_explained=bool(code))]
+    if outcome.since:
+        earlier = (outcome.judgement.earlier.get(each.key) for each in answers)
+        rows.append(("why now", [*dict.fromkeys(each.note for each in earlier if each and each.note)]))
     if len(codes) > 1:
         rows.append(("codes", [", ".join(codes)]))  # --accept needs them all
     for heading, changes in finding.fixes():

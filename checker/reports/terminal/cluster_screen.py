@@ -7,24 +7,28 @@ from collections.abc import Iterator, Sequence
 from attrs import evolve
 
 from clusterproof.checker.render.escape import printable
+from clusterproof.checker.render.fixes import TRIED
 from clusterproof.checker.render.text import trace_text
 from clusterproof.checker.reports.conclusion.headline import first_line, last_line, tally
 from clusterproof.checker.reports.conclusion.reason import Reason
 from clusterproof.checker.reports.conclusion.report_data import ReportData
 from clusterproof.checker.reports.conclusion.room_answer import room_answer
 from clusterproof.checker.reports.diagnostics.diagnostic import Diagnostic, Level, check_block
+from clusterproof.checker.reports.diagnostics.news import NOT_READ, REFUSED
 from clusterproof.checker.reports.terminal.advice import with_more_workers
+from clusterproof.checker.reports.terminal.default_question import QUESTION, asks_the_default_question, prove_hint
 from clusterproof.checker.reports.terminal.event_table import event_table, fits_a_screen, meaning
 from clusterproof.checker.reports.terminal.first_screen import shown_runs
+from clusterproof.checker.reports.terminal.invariants import invariants_line
 from clusterproof.checker.reports.terminal.layout import Terminal, joined_sections
-from clusterproof.checker.reports.terminal.passages import kinds_first, passages
+from clusterproof.checker.reports.terminal.passages import NOT_CHECKED, kinds_first, passages
 from clusterproof.checker.results.verdict import Verdict, combined
 from clusterproof.groups import grouped
 from clusterproof.wording import counted
 
-MAX_SHOWN = {Level.ERROR: 5, Level.WARNING: 3}
+MAX_SHOWN = {Level.ERROR: 8, Level.WARNING: 3}
 MAX_LINES = 30
-"""The height of a screen. Diagnostics beyond it get only their title, and empty lines go if the report then fits."""
+"""The height of a screen. Diagnostics beyond it are shortened, and empty lines go if the report then fits."""
 INDENT = "    "
 
 
@@ -41,7 +45,7 @@ def cluster_screen(outcome: ReportData, diagnostics: Sequence[Diagnostic], chang
         []
         if outcome.has_table
         else [line for each in _properties(outcome) for line in terminal.paragraph(each, INDENT)],
-        [line for heading, own in passages(outcome) for line in _passage_lines(heading, own, terminal)],
+        [line for heading, own in _footer(outcome, diagnostics) for line in _passage_lines(heading, own, terminal)],
         [*_hints(outcome, diagnostics), last_line(outcome, diagnostics)],
     ]
     text = joined_sections(sections)
@@ -54,7 +58,10 @@ def heading_lines(outcome: ReportData, diagnostics: Sequence[Diagnostic]) -> lis
     terminal, word = outcome.terminal, outcome.conclusion.word
     first = terminal.paint(word, word) + printable(first_line(outcome, diagnostics)).removeprefix(word)
     others = answer_sentences(outcome, has_table=fits_a_screen(outcome))
-    return [first, *(line for each in others for line in terminal.paragraph(each))]
+    question = []
+    if asks_the_default_question(outcome):
+        question = [*terminal.paragraph(QUESTION), printable(prove_hint(outcome.asked))]
+    return [first, *question, *(line for each in others for line in terminal.paragraph(each))]
 
 
 def answer_sentences(outcome: ReportData, *, has_table: bool) -> Iterator[str]:
@@ -67,8 +74,9 @@ def answer_sentences(outcome: ReportData, *, has_table: bool) -> Iterator[str]:
         yield from _properties(outcome)
     elif not has_table:
         yield tally(outcome)
-    is_proved = any(each.verdict is Verdict.PROVED for each in outcome.result.cells)
-    if (outcome.subject.named and outcome.has_table) or (is_proved and outcome.conclusion.passes):
+    if outcome.conclusion.passes and outcome.result.cells and (line := invariants_line(outcome)):
+        yield line
+    if outcome.subject.named and outcome.has_table:
         yield meaning(outcome)
 
 
@@ -84,25 +92,42 @@ def _properties(outcome: ReportData) -> Iterator[str]:
             passed.append(("No counterexample", name))
     for words, names in grouped(passed).items():
         shown = [name for name in names if name not in LAWS or outcome.subject.named] or names
-        laws = [f"and {len(names) - len(shown)} that no manifest can break"] if shown != names else []
+        laws = [f"and {counted(len(names) - len(shown), 'invariant')} of the model"] if shown != names else []
         yield f"{words}: {', '.join([*shown, *laws])}."
 
 
 def _section(diagnostics: Sequence[Diagnostic], level: Level, terminal: Terminal) -> list[str]:
     """The first diagnostics of one level, and the codes of the others."""
     found = kinds_first([each for each in diagnostics if each.level is level], lambda each: each.code)
+    found.sort(key=lambda each: each.code in (NOT_READ, REFUSED))  # workloads that fail come before errors of input
     limit, lines = MAX_SHOWN[level], list[str]()
     for number, each in enumerate(found[:limit]):
         is_repeated = number and each.details == found[number - 1].details
         block = check_block(evolve(_with_first_step(each), details=() if is_repeated else each.details), terminal)
         if lines and len(lines) + len(block) > MAX_LINES:
-            block = check_block(evolve(each, diffs=(), details=(), listings=()), terminal)
+            block = check_block(_shortened(each), terminal)
         lines += ["", *block] if lines and each.diffs else block
     if rest := found[limit:]:
         codes = ", ".join(dict.fromkeys(each.code for each in rest))
         codes += f", at {rest[0].place}" if len(rest) == 1 and rest[0].place else ""
         lines += terminal.paragraph(f"-v shows {counted(len(rest), f'more {level.value}')}: {codes}.")
     return lines
+
+
+def _shortened(found: Diagnostic) -> Diagnostic:
+    """A diagnostic beyond the screen. An error keeps its place, its cause and its fix."""
+    details, label = [], ""
+    for row in found.details if found.level is Level.ERROR else ():
+        label = row[0] or label  # a row without a label continues the one above
+        if label != TRIED:
+            details.append(row)
+    return evolve(found, diffs=(), details=tuple(details), listings=())
+
+
+def _footer(outcome: ReportData, diagnostics: Sequence[Diagnostic]) -> list[tuple[str, list[str]]]:
+    """The passages. If some errors have found no room, only the one that says what was not checked."""
+    is_full = sum(each.level is Level.ERROR for each in diagnostics) > MAX_SHOWN[Level.ERROR]
+    return [each for each in passages(outcome) if not is_full or each[0] == NOT_CHECKED]
 
 
 def _with_first_step(found: Diagnostic) -> Diagnostic:

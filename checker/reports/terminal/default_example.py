@@ -13,8 +13,9 @@ def with_example_named(report: Report, request: Request) -> Report:
     """The report with the example's name at its beginning and its end, unless the expanded request has an input."""
     if request.manifests or request.target:
         return report
-    first = f"This is the built-in example {DEFAULT}. For your own manifests: clusterproof {report.command} -f ."
-    last = f"(in the built-in example {DEFAULT}; for your own manifests, add `-f .`)"
+    own = "clusterproof prove" if report.command == "check" else f"clusterproof {report.command} -f ."
+    first = f"This is the built-in example {DEFAULT}. For your own manifests: {own}"
+    last = f"(in the built-in example {DEFAULT}; for your own manifests, run `{own}`)"
     answer, _, rest = report.text.rstrip().partition("\n")
     lines = [answer, first] if report.headline else [first, "", answer]
     return attrs.evolve(report, text="\n".join([*lines, f"{rest} {last}\n"]))

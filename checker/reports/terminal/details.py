@@ -37,7 +37,7 @@ from clusterproof.checker.results.result import CheckResult, PropertyResult
 from clusterproof.checker.results.statistics import statistics_rows
 from clusterproof.checker.results.verdict import Verdict
 from clusterproof.groups import grouped
-from clusterproof.wording import counted, listed, with_object
+from clusterproof.wording import capitalized, counted, listed, with_object
 
 FACTS_COLUMN = 16
 VERDICT_COLUMN = 16
@@ -187,6 +187,7 @@ def _assumptions_and_notes(outcome: ReportData) -> Iterator[str]:
         ("accepted", [*accepted_lines(outcome.answers)]),
         ("input", [*input_lines(outcome)]),
         ("warnings", outcome.subject.warnings if outcome.subject.is_cluster else outcome.warnings),
+        ("not checked", [*_unchecked_lines(outcome)]),
         ("not covered", result.marks_missing),
         ("notes", result.diagnostics),
         ("unused", [unused] if unused else []),  # the actions that never happened, and give no warning
@@ -197,6 +198,13 @@ def _assumptions_and_notes(outcome: ReportData) -> Iterator[str]:
             yield from outcome.terminal.row(
                 head, printable(outcome.terminal.names.sentence(line)), FACTS_COLUMN + 2, indent=2
             )
+
+
+def _unchecked_lines(outcome: ReportData) -> Iterator[str]:
+    if outcome.subject.is_cluster:
+        yield "The data that pods have stored."
+    if count := len(outcome.subject.doubtful):
+        yield f"{capitalized(counted(count, 'ignored setting'))} among the warnings, which might change a verdict."
 
 
 def _next(outcome: ReportData) -> Iterator[str]:

@@ -77,6 +77,11 @@ def standard_output() -> Iterator[Output]:
         yield output
 
 
+def output_has_failed() -> bool:
+    """Whether something could not be written to standard output."""
+    return isinstance(sys.stdout, Output) and sys.stdout.has_failed
+
+
 def is_written(write: Callable[[], object]) -> bool:
     """Call a function that writes files. If it fails, name the file on standard error, and go on."""
     try:

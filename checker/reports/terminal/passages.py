@@ -17,7 +17,7 @@ from clusterproof.checker.reports.conclusion.unread import unknown_pod_lines
 from clusterproof.checker.reports.terminal.advice import stopped_at_first
 from clusterproof.checker.reports.terminal.capacity import capacity_sentence
 from clusterproof.checker.reports.terminal.first_screen import extent
-from clusterproof.checker.reports.terminal.proof_basis import audit_lines, merged_limits, notes_on_names
+from clusterproof.checker.reports.terminal.proof_basis import contradiction_lines, merged_limits, notes_on_names
 from clusterproof.checker.reports.terminal.scenario_lines import skipped_scenarios
 from clusterproof.checker.request.omissions import needed_values, sentence, summary
 from clusterproof.checker.results.account import Exemption
@@ -33,6 +33,7 @@ MAX_NAMES = 3
 MAX_CAVEATS = 4
 MAX_PHRASES = 6
 MORE = "more (-v)"
+NOT_CHECKED = "Not checked"
 _CAUSES: dict[Excuse | None, str] = {
     Excuse.STATEFUL_SET: "StatefulSet",
     Excuse.CLAIM: "volume",
@@ -58,7 +59,7 @@ def passages(outcome: ReportData) -> list[tuple[str, list[str]]]:
         "Part": [subject.part.description if subject.part else ""],
         "Caveats": _caveats(outcome),
         "Assumed": _assumed(outcome),
-        "Not checked": ["; ".join(_unchecked(outcome))],
+        NOT_CHECKED: ["; ".join(_unchecked(outcome))],
     }
     return [
         (heading, lines)
@@ -107,8 +108,9 @@ def _caveats(outcome: ReportData) -> Iterator[str]:
     subject, result = outcome.subject, outcome.result
     told = (LimitKind.UNSEARCHED_EVENT, LimitKind.ONLY_NODE)  # by a warning, and as the reason why pods may wait
     own = [each for each in result.shown_caveats if each not in subject.input_limits and each.kind not in told]
+    own = [*dict.fromkeys(evolve(each, annotation_advice="") for each in own)]
     if outcome.conclusion.grade == "bad":  # the errors need action first
-        own = [*dict.fromkeys(evolve(each, advice="") for each in own)]
+        own = [*dict.fromkeys(each if each.kind is LimitKind.GUESSED_WAIT else evolve(each, advice="") for each in own)]
     limits = kinds_first(merged_limits(own, MAX_NAMES), lambda each: each.kind)
     yield from limited([*map(str, limits)], max(MAX_CAVEATS, len({each.kind for each in limits})) + 1, MORE)
     yield from (capitalized(each.briefly()) for each in subject.input_limits if each.kind not in told)
@@ -118,7 +120,7 @@ def _caveats(outcome: ReportData) -> Iterator[str]:
     yield from unknown_pod_lines(subject, result)
     yield from skipped_scenarios(result)
     yield from notes_on_names(result)
-    yield from map(capitalized, audit_lines(result, brief=True))
+    yield from map(capitalized, contradiction_lines(result))
 
 
 def _assumed(outcome: ReportData) -> Iterator[str]:
@@ -143,12 +145,14 @@ def _phrases(forms: Iterable[ShortForm | None]) -> list[str]:
 
 
 def _unchecked(outcome: ReportData) -> Iterator[str]:
-    subject, result = outcome.subject, outcome.result
-    if not subject.request.names_a_question:
-        yield "rollouts, drains and lost nodes (--event all)"
-    if outcome.command == "explore" and not (subject.request.overlaps or result.cells):
+    subject, request, result = outcome.subject, outcome.subject.request, outcome.result
+    if not request.names_a_question:
+        yield "rollouts, drains and lost nodes" + (" (--event all)" if outcome.command == "explore" else "")
+    if outcome.command == "explore" and not (request.overlaps or result.cells):
         yield "two events at a time (--overlaps)"
-    yield f"{'downtime' if subject.request.events else 'the length of outages'} (clusterproof drill); stored data"
+    yield f"{'downtime' if request.events else 'the length of outages'} (clusterproof drill)"
+    if outcome.command == "check" and request.events and not (request.faults or request.actions):
+        yield "combined events"
     yield from _phrases(e.short for e in subject.excused if isinstance(e, SpecificAssumption))
     yield from _phrases(each.short for each in subject.notices if each.is_unchecked)
     rows = grouped((each.workload, each.is_unchanged) for each in result.cells if each.word != NOT_ASKED)
@@ -160,8 +164,6 @@ def _unchecked(outcome: ReportData) -> Iterator[str]:
     ]
     reasons = grouped((one.reason, one.name) for one in (result.not_checked if outcome.judgement.is_empty else skipped))
     yield from (f"{listed(dict.fromkeys(names))} ({why})" for why, names in [*reasons.items()][:MAX_NAMES])
-    if subject.doubtful and not outcome.strict:
-        yield f"{counted(len(subject.doubtful), 'ignored setting')} that might matter (-v)"
     if stopped_at_first(outcome):
         yield "the rest, because --stop-at-first ended the search"
     omitted = [each for each in outcome.omitted if each not in outcome.errors and not outcome.strict]

@@ -41,6 +41,8 @@ class ProgressLine:
     started: float = field(factory=_now)
     shows_findings: bool = True
     """Whether a terminal shows refuted properties while the search continues."""
+    if_slow: str = field(init=False, default="")
+    """What to say once if the check takes long."""
     cells: tuple[int, int] | None = field(init=False, default=None)
     """With events, the number of cells that are done, and that of all."""
     _shown: float = field(init=False, factory=_now)
@@ -80,6 +82,7 @@ class ProgressLine:
     def initial_states(self, looked_at: int) -> None:
         """Report the number of states in the search for initial states."""
         if looked_at % 64 == 0:
+            self._say_if_slow()
             self._stage = f"deploying: {looked_at:,} states looked at"
             self._show(f"{self._stage}, {self._elapsed()}")
 
@@ -105,7 +108,13 @@ class ProgressLine:
             self._unreported |= dict.fromkeys(one.name for one in properties if one.name not in self._reported)
             self._name_findings()
 
+    def _say_if_slow(self) -> None:
+        if self.if_slow and work_clock.now() - self.started > PATIENCE_SECONDS:
+            text, self.if_slow = self.if_slow, ""
+            self._say_above_findings(text)
+
     def _name_findings(self) -> None:
+        self._say_if_slow()
         while self._unsaid and work_clock.now() - self.started > CAPACITY_SECONDS:
             self.say(self._unsaid.pop(0))
         if self._unreported and work_clock.now() - self.started > PATIENCE_SECONDS:
@@ -172,10 +181,13 @@ class ProgressLine:
     def advise(self, text: str) -> None:
         """Print such a line above the findings, unless the fixes are being tried."""
         if self.shows_findings:
-            has_preview = self._lines_above > 0
-            self.say(text)
-            if has_preview:
-                self.preview(self._known_lines)
+            self._say_above_findings(text)
+
+    def _say_above_findings(self, text: str) -> None:
+        has_preview = self._lines_above > 0
+        self.say(text)
+        if has_preview:
+            self.preview(self._known_lines)
 
     def _text_after_refutation(self) -> str:
         return f"{self._activity}, {self._cells_done()}{self._elapsed()} (Ctrl-C ends the search)"

@@ -7,7 +7,7 @@ from collections.abc import Collection, Iterable, Iterator
 import attrs
 
 from clusterproof.checker.render.escape import printable
-from clusterproof.checker.results.audit import Audit
+from clusterproof.checker.results.audit import Audit, SecondOpinion
 from clusterproof.checker.results.reductions import Basis, in_order
 from clusterproof.checker.results.result import CheckResult, but
 from clusterproof.checker.results.verdict import Verdict
@@ -62,25 +62,32 @@ def between_timers(result: CheckResult) -> Iterator[str]:
         yield f"and {counted(result.ticking.states, 'state')} with steps between two timers"
 
 
-def audit_lines(result: CheckResult, *, brief: bool = False) -> Iterator[str]:
-    """A line for the kernel and one for the audit, if they have tried the proofs. brief: none for a good audit."""
-    audit, opinion = result.audit, result.second_opinion
-    if brief and audit is not None and _has_ended_well(audit):
-        audit = None
-    has_proofs = any(one.verdict is Verdict.PROVED for one in result.properties)
-    if opinion is not None and opinion.failed:
-        yield "the kernel, a second implementation, contradicts a verdict. Please report this as a bug of clusterproof"
-    elif opinion is not None and opinion.is_complete and has_proofs:
-        yield f"the kernel, a second implementation, repeated the proofs in full: {counted(opinion.states, 'state')}"
-    elif opinion is not None and has_proofs:
-        total = max(opinion.checked_states, opinion.shared_states)  # a reduction may have left out more
-        sampled = f"the kernel, a second implementation, sampled {opinion.shared_states:,} of {counted(total, 'state')}"
-        yield f"{sampled}, stopped early: {opinion.cut}" if opinion.cut else f"{sampled} and broke no proof"
-    if audit is not None and audit.failed:
+def contradiction_lines(result: CheckResult) -> Iterator[str]:
+    """A line for the reference interpreter and one for the audit, if they contradict the search."""
+    if result.second_opinion is not None and result.second_opinion.failed:
+        yield "the reference interpreter contradicts a verdict. Please report this as a bug of clusterproof"
+    if result.audit is not None and result.audit.failed:
         yield "a random run without reductions contradicts a proof. Please report this as a bug of clusterproof"
-    elif audit is not None:
+
+
+def audit_lines(result: CheckResult, *, brief: bool = False) -> Iterator[str]:
+    """A line for each of the two, if they have tried the proofs. brief: none for an audit that has ended well."""
+    audit, opinion = result.audit, result.second_opinion
+    yield from contradiction_lines(result)
+    has_proofs = any(one.verdict is Verdict.PROVED for one in result.properties)
+    if opinion is not None and has_proofs and not opinion.failed:
+        yield _of_the_interpreter(opinion)
+    if audit is not None and not audit.failed and not (brief and _has_ended_well(audit)):
         done = f"{counted(audit.steps, 'step')} in {counted(audit.runs, 'random run')} without reductions"
         yield f"{done}, stopped early: {audit.cut}" if audit.cut else f"{done} broke no proof"
+
+
+def _of_the_interpreter(opinion: SecondOpinion) -> str:
+    if opinion.is_complete:
+        return f"the reference interpreter repeated the proofs in full: {counted(opinion.states, 'state')}"
+    total = max(opinion.checked_states, opinion.shared_states)  # a reduction may have left out more
+    sampled = f"the reference interpreter sampled {opinion.shared_states:,} of {counted(total, 'state')}"
+    return f"{sampled}, stopped early: {opinion.cut}" if opinion.cut else f"{sampled} and broke no proof"
 
 
 def notes_on_names(result: CheckResult) -> list[str]:

@@ -15,7 +15,7 @@ from clusterproof.models.kubernetes.check_scope import Scope
 from clusterproof.models.kubernetes.components.failing_pods import crash_loop, refusable_probes
 from clusterproof.models.kubernetes.components.prober import probes_of
 from clusterproof.models.kubernetes.decisions.failing_starts import early_kill
-from clusterproof.models.kubernetes.explain.other_programs import ASSUMED_TO, other_programs
+from clusterproof.models.kubernetes.explain.other_programs import other_programs
 from clusterproof.models.kubernetes.setup.constants.cluster_scope import possible_pods_of
 from clusterproof.models.kubernetes.setup.constants.dropped_quotas import quotas_at_risk
 from clusterproof.models.kubernetes.setup.constants.later_versions import later_versions
@@ -219,11 +219,10 @@ class ClusterLimits:
     def _programs(self) -> Iterator[_Reach]:
         keeps_api_server = self.scope.asks_for_recovery and not self.scope.fault_budgets()["stop-control-plane"].budget
         for owner, spec in (each for manifests in self.applied for each in _specs(manifests)):
-            for role, name in other_programs(spec):
-                if role == "leader-election" and keeps_api_server:
+            for program in other_programs(spec):
+                if program.role == "leader-election" and keeps_api_server:
                     continue
-                detail = ASSUMED_TO[role].format(name=name)
-                yield _Reach(Limit(LimitKind.UNMODELLED_PROGRAM, str(owner), detail), self._pods_of(owner))
+                yield _Reach(program.limit(str(owner)), self._pods_of(owner))
 
     def _pods_of(self, owner: Ref) -> Collection[PodId]:
         if owner.kind in ("Job", "CronJob"):

@@ -7,6 +7,7 @@ import re
 from collections.abc import Iterator
 from typing import Literal, NamedTuple
 
+from clusterproof.limits import Limit, LimitKind
 from clusterproof.models.kubernetes.api import Container, PodSpec
 from clusterproof.models.kubernetes.api.needs import API_SERVER
 
@@ -16,10 +17,13 @@ ASSUMED_TO: dict[Role, str] = {
     "scheduler": "be scheduled by the rules of the default scheduler, although it has schedulerName: {name}",
     "readiness-gate": "pass the readiness gate {name} at once",
     "leader-election": "keep running while the API server is down, although it elects a leader ({name}), and a leader "
-    'exits then. To take that into account, add the annotation clusterproof/needs: "kubernetes: requests". '
-    'If only the leader becomes ready, also add the line "lock: readiness"',
+    "exits then",
 }
 """For each role, the words after "is assumed to"."""
+_DECLARE_THE_LEADER = (
+    'To take that into account, add the annotation clusterproof/needs: "kubernetes: requests". '
+    'If only the leader becomes ready, also add the line "lock: readiness".'
+)
 
 _GATES_OF_LOAD_BALANCERS = ("target-health.", "cloud.google.com/load-balancer-neg-ready")
 _ELECTION = r"(?:enable[-_]?)?leader[-_]?elect(?:ion)?(?:[-_.]?enabled?)?"
@@ -34,6 +38,12 @@ class OtherProgram(NamedTuple):
     role: Role
     name: str
     """The scheduler, the condition of the gate, or the flag or variable that turns the election on."""
+
+    def limit(self, workload: str) -> Limit:
+        """The limit of the proofs about a workload that depends on it."""
+        detail = ASSUMED_TO[self.role].format(name=self.name)
+        advice = _DECLARE_THE_LEADER if self.role == "leader-election" else ""
+        return Limit(LimitKind.UNMODELLED_PROGRAM, workload, detail, annotation_advice=advice)
 
 
 def other_programs(spec: PodSpec) -> Iterator[OtherProgram]:

@@ -24,6 +24,10 @@ class ManifestError(ValueError):
         return one_line(f"{Source(self.file, self.line)}: {shortened(self.field)}: {shortened(self.message)}")
 
 
+class NoManifestsError(ManifestError):
+    """A folder has no file that could be a manifest."""
+
+
 def shortened(text: str) -> str:
     """The text, shortened in the middle if it is long, because the advice is at the end."""
     return (

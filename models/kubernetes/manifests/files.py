@@ -16,7 +16,7 @@ from attrs import Factory
 
 from clusterproof.data_classes import define, frozen
 from clusterproof.models.kubernetes.manifests.allowance import READ_LESS, TEXT_LIMIT
-from clusterproof.models.kubernetes.manifests.errors import ManifestError
+from clusterproof.models.kubernetes.manifests.errors import ManifestError, NoManifestsError
 
 SUFFIXES = (".yaml", ".yml", ".json")
 SIZE_LIMIT_BYTES = TEXT_LIMIT
@@ -64,7 +64,8 @@ def files_in(
         raise walk.unreadable[0]
     if not (found or walk.links):
         besides = f" besides those in {', '.join(map(str, walk.installed))}" if walk.installed else ""
-        raise _unusable(folder, f"holds no file ending in {' '.join(SUFFIXES)}{besides}; name another one")
+        message = f"holds no file ending in {' '.join(SUFFIXES)}{besides}; name another one"
+        raise NoManifestsError(str(folder), 1, "file", message)
     return FoundFiles(tuple(found.values()), tuple(walk.installed), tuple(walk.unreadable), tuple(walk.links))
 
 

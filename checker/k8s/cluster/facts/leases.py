@@ -17,6 +17,8 @@ from clusterproof.models.kubernetes.setup.workloads import full_name, template_o
 
 COORDINATION = "coordination.k8s.io"
 
+_ADVICE = 'Annotate it with clusterproof/needs: "kubernetes: requests" (it exits) or "kubernetes: nothing".'
+
 
 def likely_leaders(applied: Sequence[api.Manifests], declared: Collection[tuple[str, str]]) -> Iterator[ObjectLimit]:
     """A limit for each, unless its flags or the user say more. declared: as in `Dependencies`."""
@@ -25,7 +27,7 @@ def likely_leaders(applied: Sequence[api.Manifests], declared: Collection[tuple[
         spec, name = template_of(workload).spec, full_name(workload)
         is_known = (name, API_SERVER) in declared or has_election_switch(spec)
         if account_of(spec, workload.metadata.namespace) in accounts and not is_known:
-            yield ObjectLimit(Ref.to(workload), Limit(LimitKind.LIKELY_LEADER, name))
+            yield ObjectLimit(Ref.to(workload), Limit(LimitKind.LIKELY_LEADER, name, annotation_advice=_ADVICE))
 
 
 def _writes_leases(rule: object) -> bool:

@@ -248,8 +248,8 @@ def _limit_of(guess: GuessedWait) -> Limit:
         needed = "has to find its peers to become ready"
         fix = f"set publishNotReadyAddresses: true in {service_name(guess.service)}"
     advice = (
-        "This is only a guess. If the guess is right, add the annotation "
-        f'{ANNOTATION}: "{guess.target}: {purpose.value}", and {fix}. '
+        f'If the guess is right, add the annotation {ANNOTATION}: "{guess.target}: {purpose.value}", and {fix}. '
         f'If the guess is wrong, use the value "{guess.target}: nothing".'
     )
-    return Limit(LimitKind.GUESSED_WAIT, full_name(guess.workload), needed, advice=advice)
+    about = full_name(guess.workload)
+    return Limit(LimitKind.GUESSED_WAIT, about, needed, advice="This is only a guess.", annotation_advice=advice)

@@ -1,0 +1,34 @@
+"""The line of a passing report that says how far the two invariants of a cluster were proved."""
+
+from __future__ import annotations
+
+from collections.abc import Collection, Sequence
+
+from clusterproof.checker.reports.conclusion.report_data import ReportData
+from clusterproof.checker.results.cell import NOT_ASKED, UNCHANGED, EventCell
+from clusterproof.checker.results.verdict import Verdict
+from clusterproof.groups import grouped
+
+
+def invariants_line(outcome: ReportData) -> str:
+    """What is proved, and for how many workloads if not for all; empty if no workload has all its proofs."""
+    from clusterproof.properties.control_plane_loss import SURVIVE  # these load the model
+    from clusterproof.properties.workloads import CONVERGE
+
+    claims = {CONVERGE: "replicas converge", SURVIVE: "running workloads survive the loss of the control plane"}
+    cells = [each for each in outcome.result.cells if each.word not in (NOT_ASKED, UNCHANGED)]
+    rows = grouped((each.workload, each) for each in cells).values()
+    asked = [name for name in claims if any(part.property_name == name for each in cells for part in each.parts)]
+    proved = sum(_is_proved(row, asked) for row in rows)
+    if not (asked and proved):
+        return ""
+    extent = "" if proved == len(rows) else f" for {proved:,} of {len(rows):,} workloads"
+    if not extent and outcome.has_limits:
+        extent = " with caveats"
+    return f"PROVED{extent}: {', and '.join(claims[name] for name in asked)}."
+
+
+def _is_proved(row: Sequence[EventCell], names: Collection[str]) -> bool:
+    """Whether every cell of a workload is a proof, and each property is a part of some cell."""
+    covered = {part.property_name for each in row for part in each.parts}
+    return covered.issuperset(names) and all(each.verdict is Verdict.PROVED for each in row)
