@@ -41,13 +41,13 @@ rollout of a changed pod template must finish, even if it would also have hung b
 """
 
 CHECK_EXAMPLES = """\
-To check that your workloads recover from rollouts, drains and failures, use clusterproof prove.
-
 examples:
   clusterproof check bridge.py:system              check a system that you wrote in Python
   clusterproof check -f k8s/                       do Services stay up when a container crashes?
   clusterproof check -f k8s/ --fault crash-node=1  do they stay up when a node fails?
   clusterproof check checks.yaml                   check what a check file asks for
+
+To check that your workloads recover from rollouts, drains and failures, use clusterproof prove.
 """
 
 STRICT = """\

@@ -11,8 +11,8 @@ clusterproof:
     - git fetch --quiet origin "$base"
     # In the checkout, the merge request could put a link in the place of the comment.
     - own=$(mktemp -d) code=0
+    - clusterproof prove --from "$base" --news "$own/check.json" || code=$?
     - clusterproof drill -f . --from "$base" --fail-on breakage --news "$own/drill.json" || code=$?
-    - clusterproof check -f . --from "$base" --event all --news "$own/check.json" || code=$?
     - comment=$own/comment
     # It posts only if a finding is new, an answer is missing, or the change touches an unread part.
     - >-

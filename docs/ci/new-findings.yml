@@ -15,17 +15,18 @@ jobs:
     steps:
       - uses: actions/checkout@v6
       - uses: OWNER/clusterproof@main
+        id: check
+        if: ${{ !cancelled() }}
+        with:
+          args: prove -f .
+          compare: true
+      - uses: OWNER/clusterproof@main
         id: drill
+        if: ${{ !cancelled() }}
         with:
           args: drill -f .
           compare: true
           fail-on: breakage # overrides clusterproof.yaml
-      - uses: OWNER/clusterproof@main
-        id: check
-        if: ${{ !cancelled() }}
-        with:
-          args: check -f . --event all
-          compare: true
       # This step posts the comment, even after a timeout. A fork cannot post, so see the job's summary there.
       - if: ${{ always() && github.event.pull_request.head.repo.full_name == github.repository }}
         env:

@@ -91,9 +91,9 @@ def test_aliases_are_accepted_but_hidden(option: str, word: str, means: str, cap
     assert word not in capsys.readouterr().out
 
 
-@pytest.mark.parametrize("name", ["check", "explore", "drill"])
+@pytest.mark.parametrize("name", ["prove", "check", "explore", "drill"])
 def test_the_help_is_short_and_help_all_is_complete(name: str, capsys, monkeypatch) -> None:
-    """--help has one line of usage and fits 60 lines of 100 columns in any terminal, and --help-all has each option."""
+    """--help has one line of usage and fits a screen of 100 columns in any terminal, and --help-all has each option."""
     monkeypatch.setenv("COLUMNS", "60")
     [commands] = command_parser()._subparsers._group_actions
     actions = [each for each in commands.choices[name]._actions if each.help != argparse.SUPPRESS]
@@ -103,7 +103,8 @@ def test_the_help_is_short_and_help_all_is_complete(name: str, capsys, monkeypat
     assert main([name, "--help-all"]) == 0
     whole = set(re.findall(r"-[\w-]+", capsys.readouterr().out))
 
-    assert short[:3] == [f"usage: clusterproof {name} [TARGET] [options]", "", "examples:"]
-    assert len(short) <= 60
+    arguments, lines = ("[PATH...]", 40) if name == "prove" else ("[TARGET]", 60)
+    assert short[:3] == [f"usage: clusterproof {name} {arguments} [options]", "", "examples:"]
+    assert len(short) <= lines
     assert max(map(len, short)) <= 100
     assert {option for each in actions for option in each.option_strings} <= whole

@@ -65,8 +65,8 @@ def test_the_first_command_proves_both_invariants(checkout: Checkout) -> None:
 
 
 def test_readme_and_help_say_what_this_is(checkout: Checkout) -> None:
-    """README and `--help` begin with the same words."""
-    opening = " ".join(DESCRIPTION.partition("\n\n")[0].split())
+    """README begins with the words that follow the first commands in `--help`."""
+    opening = " ".join(DESCRIPTION.partition("\n\n")[2].split())
 
     assert (checkout.root / "README.md").read_text().startswith(f"# clusterproof\n\n{opening}\n")
 

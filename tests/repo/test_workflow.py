@@ -91,8 +91,8 @@ def test_commands_exist(checkout: Checkout) -> None:
     inputs = yaml.safe_load((checkout.root / "action.yml").read_text())["inputs"]
 
     assert [parse(shlex.split(each["args"])).command for each in own] == [
+        "prove",
         "drill",
-        "check",
         "explore",
         "explore",
         "check",
@@ -259,7 +259,7 @@ def test_the_python_of_the_action_finds_its_library(checkout: Checkout, tmp_path
 def test_remote_parts_and_commands_give_a_valid_workflow(tmp_path: Path) -> None:
     """Both commands get --fetch on the condition that is suggested for commands, and actionlint accepts both."""
     path = tmp_path / "clusterproof.yml"
-    text = workflow_text("my k8s", [CheckStep(has_events=True)], has_commands=True, has_remotes=True)
+    text = workflow_text("my k8s", [CheckStep()], has_commands=True, has_remotes=True)
     path.write_text(text.replace("# run-commands", "run-commands"))
     fetch = yaml.safe_load(text)["jobs"]["clusterproof"]["env"]["FETCH"]
 
@@ -271,12 +271,12 @@ def test_remote_parts_and_commands_give_a_valid_workflow(tmp_path: Path) -> None
 
 
 def test_names_stay_text_in_the_workflow(tmp_path: Path) -> None:
-    """Each environment reaches `check` as it is written, and none becomes YAML, an expression or a script."""
+    """Each environment reaches `prove` as it is written, and none becomes YAML, an expression or a script."""
     names = ["eu/prod", "-v", "a: b # c", 'it\'s "$(id)"', "${{ github.token }}", "a\n- run: id", "$news", "a\u2028b"]
-    checks = [CheckStep(environment=each, has_events=False) for each in names]
+    checks = [CheckStep(environment=each, needs_events=True) for each in names]
     path = tmp_path / "clusterproof.yml"
     path.write_text(workflow_text("${{ a }}", checks, has_commands=True, has_remotes=False), encoding="utf-8")
-    texts = [each["with"]["args"] for each in steps(path)[2:-1]]
+    texts = [each["with"]["args"] for each in steps(path)[1:-2]]
 
     assert [parse(shlex.split(each)).environment for each in texts] == names
     assert not any("${{" in each for each in texts)
@@ -334,13 +334,16 @@ def test_a_failed_installation_is_news(checkout: Checkout, tmp_path: Path) -> No
     assert "clusterproof has no answer" in (tmp_path / "comments").read_text()
 
 
-def test_the_hook_compares_with_head(checkout: Checkout) -> None:
-    """The pre-commit hook runs a command that exists, also for a commit that only deletes files."""
-    (hook,) = yaml.safe_load((checkout.root / ".pre-commit-hooks.yaml").read_text())
-    options = parse([*shlex.split(hook["entry"])[1:], *hook["args"]])
+def test_the_hooks_compare_with_head(checkout: Checkout) -> None:
+    """Each pre-commit hook runs a command that exists, also for a commit that only deletes files."""
+    hooks = yaml.safe_load((checkout.root / ".pre-commit-hooks.yaml").read_text())
+    options = {each["id"]: parse([*shlex.split(each["entry"])[1:], *each["args"]]) for each in hooks}
 
-    assert (options.command, options.earlier) == ("drill", "HEAD")
-    assert hook["always_run"]
+    assert {name: (each.command, each.earlier) for name, each in options.items()} == {
+        "clusterproof": ("drill", "HEAD"),
+        "clusterproof-prove": ("prove", "HEAD"),
+    }
+    assert all(each["always_run"] for each in hooks)
 
 
 def commit(repository: Path, **files: str) -> str:

@@ -78,12 +78,18 @@ FILES = {
 }
 TRACE = "trace.json"
 
+PROVE = "prove --cores=1 --try-fixes=off"
 CHECK = "check --cores=1 --try-fixes=off"
 EXPLORE = "explore --cores=1 --try-fixes=off --examples=1 --seed=1 --database=none"
 DRILL = "drill --cores=1 --placements=0"
 CRASH = "--event=container-crash"
 
 EXIT_CODES = {
+    f"{PROVE} stairs.py:sound": 0,
+    f"{PROVE} {CRASH} mistake.yaml": 1,
+    f"{PROVE} nothing.yaml": 2,
+    f"{PROVE} {CRASH} k8s --bound=states=1": 3,
+    f"{PROVE} stairs.py:raising": 4,
     f"{CHECK} stairs.py:sound": 0,
     f"{CHECK} stairs.py:sound --strict": 0,
     f"{CHECK} stairs.py:warned": 0,

@@ -4,7 +4,18 @@ import re
 
 import pytest
 from support.harness.commands import run_on
-from support.kubernetes.builder import budget, disk, ingress, job, mounts, service, thing, workload
+from support.kubernetes.builder import (
+    budget,
+    disk,
+    ingress,
+    job,
+    mounts,
+    quota,
+    service,
+    thing,
+    with_metadata,
+    workload,
+)
 from support.kubernetes.tight_clusters import not_ready, running, workers
 
 pytestmark = [pytest.mark.slow, pytest.mark.usefixtures("in_empty_folder")]
@@ -53,6 +64,34 @@ def test_one_flaw_fits_a_screen(others, rows):
     assert ran.diagnostics == [("error", "multi-attach")]
     assert len(re.findall(r"(?m)^  Deployment/", ran.out)) == rows
     assert len(ran.out.splitlines()) <= 30
+
+
+def with_mistakes(number):
+    """Return workloads whose Services select no pod."""
+    names = [f"app{each}" for each in range(number)]
+    return [each for name in names for each in (workload(name, replicas=1), service(name, selector={"app": "x"}))]
+
+
+def test_an_error_beyond_the_screen_keeps_its_cause_and_fix():
+    """Refuted workloads come before errors of input."""
+    hanging = [with_metadata(each, namespace="team") for each in (workload(replicas=1), quota({"pods": 1}))]
+    ran = run_on("prove --event=rollout", *with_mistakes(4), *hanging, *BROKER, workload("bad", replicas=-1))
+    *others, of_input = re.split(r"(?m)^error\[", ran.out)[1:]
+
+    assert of_input.startswith("refused]")
+    assert len(others) == 6
+    assert all("--> app.yaml:" in each and re.search(r"(?m)^ +fix ", each) for each in others)
+    assert sum("  because  " in each for each in others) == 2
+
+
+def test_the_footer_gives_way_to_errors():
+    """If some errors are left to -v, only the line about what was not checked stays."""
+    screens = [run_on("prove --event=rollout", *with_mistakes(number)).out for number in (8, 9)]
+
+    assert [re.findall(r"(?m)^(Assumed|Not checked):", each) for each in screens] == [
+        ["Assumed", "Not checked"],
+        ["Not checked"],
+    ]
 
 
 def test_the_last_line_counts_what_the_screen_cuts():

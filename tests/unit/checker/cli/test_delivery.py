@@ -121,11 +121,12 @@ def test_every_format_goes_to_standard_output(command: Command, kind: str, start
 @pytest.mark.skipif(not Path("/dev/full").exists(), reason="this system has no /dev/full")
 @pytest.mark.usefixtures("bridge")
 def test_a_lost_result_fails_the_run(command: Command) -> None:
-    """If the disk is full for one file, the others are written, and the exit code is 2 in them, too."""
+    """If the disk is full for one file, the others are written, and the exit code is 2 in them and on the screen."""
     ran = command(*GOOD, "--junit=/dev/full", "--json=r.json")
 
     assert (ran.code, json.loads(Path("r.json").read_text())["exit_code"]) == (2, 2)
     assert ran.out.startswith("PROVED")
+    assert [line[:12] for line in ran.out.splitlines() if "exit code" in line] == ["exit code 2:"]
 
 
 @pytest.mark.usefixtures("bridge")

@@ -81,7 +81,7 @@ Command = Callable[..., Any]
         ),
         (
             ["check", "hello-server", "-f", "x.yaml"],
-            "give hello-server or manifests, not both: clusterproof check -f x.yaml",
+            "give hello-server or manifests, not both: clusterproof prove x.yaml",
         ),
         (
             ["check", "philosophers", "-f", "x.yaml"],

@@ -1,0 +1,276 @@
+"""`clusterproof prove`: its paths, its defaults, and the rollouts that a change starts."""
+
+from __future__ import annotations
+
+import io
+import shlex
+import subprocess
+import sys
+from pathlib import Path
+
+import pytest
+from support.harness.commands import Ran, run_command
+from support.kubernetes.builder import app, as_text, budget, quota, thing, with_metadata, workload
+
+from clusterproof.checker.cli.arguments import command_parser
+from clusterproof.checker.cli.commands import check
+from clusterproof.checker.request.errors import UsageError
+
+pytestmark = pytest.mark.usefixtures("in_empty_folder")
+
+WEB, BLOCKING = app(replicas=1), as_text(budget(minAvailable=1))
+QUICK = ("--cores=1", "--try-fixes=off", "--json=out.json")
+ROLLOUT = ("Deployment/web", "rollout")
+
+
+def write(**files: str) -> None:
+    """Write files. In a name, two underscores stand for a slash, and `.yaml` is added."""
+    for name, text in files.items():
+        path = Path(f"{name.replace('__', '/')}.yaml")
+        path.parent.mkdir(parents=True, exist_ok=True)
+        path.write_text(text)
+
+
+def prove(words: str = "") -> Ran:
+    """Run the command on one core, with JSON."""
+    return run_command("prove", *words.split(), *QUICK)
+
+
+@pytest.fixture
+def request_for(monkeypatch):
+    """Return a function that gives the expanded request for some arguments, without any search."""
+    seen = []
+
+    def stop(_asked, request, *_, **__):
+        seen.append(request)
+        raise UsageError("stopped")
+
+    def requested(words: str):
+        ran = prove(words)
+        assert ran.err == "clusterproof: stopped\n"
+        return seen.pop()
+
+    monkeypatch.setattr(check, "prepare_subject", stop)
+    return requested
+
+
+def without_measurements(data):
+    """Return JSON without what differs between two runs."""
+    if isinstance(data, dict):
+        return {key: without_measurements(each) for key, each in data.items() if key not in ("seconds", "peak_mib")}
+    return [*map(without_measurements, data)] if isinstance(data, list) else data
+
+
+@pytest.mark.slow
+@pytest.mark.parametrize(("more", "code"), [("", 0), (BLOCKING, 1)])
+def test_it_writes_the_files_of_its_long_form(more, code):
+    """The JSON, JUnit, SARIF and comment are those of `check` with all events and simulated large searches."""
+    write(k8s__web=as_text(WEB, more), long="{events: all, large_searches: simulate}")
+    kinds = ("junit", "sarif", "comment")
+
+    short = prove("k8s " + " ".join(f"--{each} short.{each}" for each in kinds))
+    long = run_command("check", "long.yaml", "-f", "k8s", *QUICK, *(f"--{each}=long.{each}" for each in kinds))
+
+    assert (short.code, long.code) == (code, code)
+    assert without_measurements(short.data) == without_measurements(long.data)
+    for each in kinds:
+        assert Path(f"short.{each}").read_text() == Path(f"long.{each}").read_text()
+
+
+def test_it_takes_every_option_of_check():
+    """An option that is added to one command reaches the other one."""
+    [commands] = command_parser()._subparsers._group_actions
+    options = [{*commands.choices[name]._option_string_actions} for name in ("prove", "check")]
+
+    assert options[0] == options[1]
+
+
+@pytest.mark.parametrize(
+    ("words", "manifests"),
+    [
+        ("", ["."]),
+        ("a.yaml", ["a.yaml"]),
+        ("a.yaml -v shop -f b.yaml", ["a.yaml", "shop", "b.yaml"]),
+        ("shop", ["shop"]),
+        ("a.yaml checks.yaml", ["b.yaml", "a.yaml"]),
+        ("- a.yaml", ["-", "a.yaml"]),
+    ],
+)
+def test_each_path_is_read(request_for, monkeypatch, words, manifests):
+    """Paths may stand anywhere, and a folder comes before the example of its name."""
+    write(a=WEB, b=app("cart"), shop__db=app("db"), checks="manifests: b.yaml")
+    monkeypatch.setattr(sys, "stdin", io.TextIOWrapper(io.BytesIO(BLOCKING.encode())))
+
+    request = request_for(words)
+
+    assert (request.target, [*request.manifests]) == ("", manifests)
+
+
+@pytest.mark.parametrize(
+    ("text", "target", "manifests"),
+    [("sources: [k8s]", "", ("../clusterproof.yaml",)), ("accept: []", "", ("..",)), ("target: shop", "shop", ())],
+)
+def test_it_takes_the_nearest_check_file(request_for, monkeypatch, text, target, manifests):
+    """That file may be above the current folder, have only answers, or name a target."""
+    write(k8s__web=WEB, clusterproof=text, other__cart=app("cart"))
+    subprocess.run(["git", "init", "-q"], check=True)
+    monkeypatch.chdir("other")
+
+    request = request_for("")
+
+    assert (request.target, request.manifests) == (target, manifests)
+
+
+@pytest.mark.parametrize(
+    ("words", "own", "events", "simulates"),
+    [
+        ("", "", ("all",), True),
+        ("hello-server", "", ("all",), True),
+        ("--event rollout", "", ("rollout",), True),
+        ("", "events: rollout", ("rollout",), True),
+        ("", "large_searches: search", ("all",), False),
+        ("--environment a", "environments: {a: {large_searches: search}}", ("all",), False),
+        ("--fault crash-node", "", (), False),
+        ("--property service-available", "", (), False),
+        ("--drain worker-1", "", (), False),
+        ("", "faults: {crash-node: 1}", (), False),
+        ("philosophers", "", (), False),
+    ],
+)
+def test_its_defaults_give_way_to_the_user(request_for, words, own, events, simulates):
+    """It asks for all events only of a cluster, and only if nothing names a question."""
+    write(k8s__web=WEB, clusterproof=f"sources: [k8s]\n{own}")
+
+    request = request_for(words)
+
+    assert (request.events, request.simulates_large_searches) == (events, simulates)
+
+
+@pytest.mark.parametrize("text", [None, "services: {}", as_text(thing("ConfigMap", "notes"))])
+def test_a_folder_without_workloads_does_not_pass(text):
+    """One line names the example, which is not checked."""
+    if text is not None:
+        write(some=text)
+
+    ran = prove()
+
+    assert (ran.code, ran.out, ran.err.count("\n")) == (2, "", 1)
+    assert "clusterproof prove hello-server" in ran.err
+
+
+@pytest.mark.parametrize(
+    ("words", "says"),
+    [
+        ("checks.yaml", "checks.yaml names no manifests"),
+        ("checks.yaml hello-server", "write only one of them"),
+        ("helo-server", "did you mean hello-server?"),
+        ("a.yaml missing.yaml", "missing.yaml"),
+        ("a.yaml --unknown", "unrecognized arguments: --unknown"),
+        ("https://example.com/a.yaml", "nothing is downloaded"),
+    ],
+)
+def test_wrong_paths_get_one_line(words, says):
+    """None of them falls back to the example, or to the other paths."""
+    write(a=WEB, checks="events: all")
+
+    ran = prove(words)
+
+    assert (ran.code, ran.err.count("\n")) == (2, 1)
+    assert says in ran.err
+
+
+HANGS = as_text(workload(replicas=1), quota({"pods": 1}))
+NEW_IMAGE = as_text(workload("web", {"image": "web:2"}, replicas=1), quota({"pods": 1}))
+
+
+@pytest.mark.slow
+@pytest.mark.parametrize(
+    ("new", "words", "code"),
+    [
+        (NEW_IMAGE, "", 1),
+        (NEW_IMAGE, "--event container-crash", 1),
+        (NEW_IMAGE, "--accept web:rollout", 0),
+        (as_text(workload("web", {"image": "web:2"}, replicas=1), quota({"pods": 2})), "", 0),
+        (as_text(with_metadata(workload(replicas=1), labels={"team": "a"}), quota({"pods": 1})), "", 0),
+    ],
+    ids=["hangs", "other event", "accepted", "mended", "no rollout"],
+)
+def test_a_change_answers_for_the_rollout_that_it_starts(new, words, code):
+    """An old flaw fails the change only if a new pod template runs into it."""
+    write(old=HANGS, new=new)
+
+    ran = prove(f"new.yaml --from old.yaml {words}")
+
+    assert ran.code == code
+    assert len(ran.details("why now")) == code
+
+
+@pytest.mark.slow
+def test_a_new_flaw_is_not_called_old():
+    """The rollout would have finished before the change."""
+    write(old=as_text(workload(replicas=1), quota({"pods": 2})), new=NEW_IMAGE)
+
+    ran = prove("new.yaml --from old.yaml --event rollout")
+
+    assert (ran.code, ran.shown[ROLLOUT], ran.details("why now")) == (1, "REFUTED", [])
+
+
+@pytest.mark.slow
+def test_other_old_flaws_stay_known():
+    """A new image answers neither for a blocked drain, nor for the rollout of a neighbour."""
+    neighbour = [with_metadata(each, namespace="b") for each in (workload("cart", replicas=1), quota({"pods": 1}))]
+    write(old=as_text(WEB, BLOCKING, *neighbour))
+    write(new=as_text(app("web", {"image": "web:2"}, replicas=1), BLOCKING, *neighbour))
+
+    for words in ("", "--event upgrade"):
+        ran = prove(f"new.yaml --from old.yaml {words}")
+
+        assert (ran.code, {key for key, word in ran.shown.items() if word not in ("unchanged", "-")}) == (0, {ROLLOUT})
+
+
+@pytest.mark.slow
+def test_check_keeps_its_answer_about_a_change():
+    """It searches no rollout whose model is the same."""
+    write(old=HANGS, new=NEW_IMAGE)
+
+    ran = run_command("check", "-f", "new.yaml", "--from", "old.yaml", "--event", "rollout", *QUICK)
+
+    assert (ran.code, ran.shown[ROLLOUT]) == (0, "unchanged")
+
+
+@pytest.mark.slow
+def test_check_leads_to_prove():
+    """The command that a check without a question prints finds the flaw that the check has not asked about."""
+    write(k8s__web=as_text(app(replicas=2), budget(minAvailable=2)))
+
+    ran = run_command("check", "-f", "k8s", "--workers", "3", *QUICK)
+    words = shlex.split(ran.out.splitlines()[2].partition(": clusterproof ")[2])
+
+    assert (ran.code, words) == (0, ["prove", "k8s", "--workers", "3"])
+    assert run_command(*words, *QUICK).code == 1
+
+
+@pytest.mark.slow
+@pytest.mark.parametrize(
+    ("objects", "words", "claims"),
+    [
+        ([WEB], "", ["PROVED:", "converge", "survive"]),
+        ([WEB], "--event rollout", ["PROVED:", "converge"]),
+        ([workload(kind="StatefulSet", replicas=1)], "--event worker-lost", ["with caveats:", "converge"]),
+        (
+            [WEB, BLOCKING, app("cart", replicas=1)],
+            "--accept web:upgrade",
+            ["1 of 2 workloads:", "converge", "survive"],
+        ),
+        ([WEB, BLOCKING], "--accept web:upgrade", []),
+        ([WEB, BLOCKING], "", []),
+    ],
+)
+def test_a_passing_report_claims_only_what_is_proved(objects, words, claims):
+    """The second line names an invariant only if it was asked, and counts the workloads that have all their proofs."""
+    write(app=as_text(*objects))
+
+    second = prove(words).out.splitlines()[1]
+
+    known = ("PROVED:", "with caveats:", "1 of 2 workloads:", "converge", "survive")
+    assert [each for each in known if each in second and second.startswith("PROVED")] == claims
