@@ -27,6 +27,9 @@ T = TypeVar("T")
 SHOWN_IF_SET = "__clusterproof_shown_if_set__"
 """The attribute of a record with the fields of its procedures, which traces leave out while they are blank."""
 
+SHOWN_AT = "__clusterproof_shown_at__"
+"""The attribute of a record with the labels at which each variable is in scope. The iterator of a loop has none."""
+
 _CHANGING = (list, set, dict, Map, SetOf, Table, Iterator, Iterable, Callable)
 
 
@@ -61,6 +64,10 @@ class Variables:
         members = {"__annotations__": hints, "__module__": self._source.function.__module__, **blanks}
         declared = self._program.declarations.items()
         members[SHOWN_IF_SET] = frozenset({call, *(name for name, each in declared if each.source is not self._source)})
+        members[SHOWN_AT] = {
+            name: frozenset(label for label, live in self.live.items() if name in live and name not in self._loops)
+            for name in self.types
+        }
         return state(type(self._source.name, (), members))
 
     def loops_over(self, id_type: Any) -> list[str]:

@@ -12,6 +12,7 @@ from attrs import evolve, field
 from clusterproof.checker.results.trace import Change
 from clusterproof.checker.search.replay.whole_states import Serials, part_text, value_text
 from clusterproof.data_classes import define
+from clusterproof.processes.variables import SHOWN_AT
 from clusterproof.runtime.compiled import Compiled
 from clusterproof.runtime.instances import text_of
 from clusterproof.runtime.schema import differing_slots
@@ -35,12 +36,16 @@ class Differences:
     """For the presence slot of each table entry: the entry."""
     _way_to: dict[int, tuple[tuple[str, ...], tuple[Any, ...]]] = field(factory=dict)
     """For each slot: the attributes and the ids that lead to it."""
+    _shown_at: dict[int, tuple[int, frozenset[str]]] = field(factory=dict)
+    """For the slot of each variable of a process: the slot of its label, and the labels at which it is in scope."""
 
     def __attrs_post_init__(self) -> None:
         self._index(self.compiled.schema.root, (), ())
 
     def _index(self, shape: Shape, names: tuple[str, ...], ids: tuple[Any, ...]) -> None:
         self._way_to[shape.slot] = names, ids
+        for name, labels in getattr(shape.cls, SHOWN_AT, {}).items():
+            self._shown_at |= {each.slot: (shape.children["at"].slot, labels) for each in shape.children[name].walk()}
         for key, child in shape.children.items():
             if shape.kind == "set":
                 self._set_of[child.slot] = shape, key
@@ -69,6 +74,10 @@ class Differences:
             slot = schema.slots[number]
             if number in covered or (slot.role in HIDDEN and number not in renamed):
                 continue
+            if number in self._shown_at:
+                label, labels = self._shown_at[number]
+                if schema.value_at(after, label) not in labels:
+                    continue
             if slot.role == "presence":
                 covered.update(below.slot for below in self._entry_of[number].walk())
             then, now = schema.value_at(before, number), schema.value_at(after, number)
