@@ -73,7 +73,7 @@ def claim(holds: bool, says: str, /, *about: object) -> Claim:
     for blamed in about:
         if hasattr(blamed, "_place"):
             message = f"claim(..., {says!r}, {shown(blamed)}): a place in the state cannot be kept.\n"
-            raise SpecError(message + "  blame its id, e.g. `for p, pod in c.pods.items()` and p")
+            raise SpecError(message + "  name its id, e.g. `for p, pod in c.pods.items()` and p")
     return Claim(holds, says, about)
 
 

@@ -24,7 +24,7 @@ class LimitKind(Enum):
 
     JUMPING_CLOCK = (
         Effect.WEAKENS,
-        "steps were tried only when a timer was due ({detail}). --timing ticks tries every second",
+        "time advanced only from timer to timer ({detail}). --timing ticks tries every second",
     )
     WHOLE_SECONDS = (
         Effect.WEAKENS,

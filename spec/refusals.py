@@ -44,7 +44,7 @@ def refusals_of(compiled: Compiled, row: str, instance: Instance) -> list[Refusa
     """What ends the runs of an action early: its budget, or a `require`."""
     assert instance.action is not None
     if instance.budget_slot >= 0 and compiled.schema.value_at(row, instance.budget_slot) == 0:
-        return [Refusal(cause="budget", says=f"the budget of {instance.action} is used up")]
+        return [Refusal(cause="budget", says=f"{instance.action} has happened as often as `budgets` allows")]
     stops = compiled.evaluator.stops = []
     try:
         compiled.evaluator.run_action(instance.action, instance.arguments, row, str(instance))

@@ -74,7 +74,7 @@ def with_second_opinion(
         if opinion.proved and not summary.cut:
             mistakes, constant = constant_conditions(compiled, watched, options.until)
     except Exception as error:  # noqa: BLE001  (a bug in a safeguard says nothing against the proofs)
-        opinion.warnings[_ERROR] = f"the kernel could not repeat the check: {error!r}; {REPORT_IT}"
+        opinion.warnings[_ERROR] = f"the reference interpreter could not repeat the check: {error!r}; {REPORT_IT}"
     return attrs.evolve(
         result,
         properties=tuple(map(opinion.corrected, result.properties)),
@@ -263,7 +263,7 @@ class _Opinion:
             exhaustive = (result for result in self.proved.values() if result.rests_on_every_state)
             self.contradicted |= {id(result): _text(error) for result in exhaustive}
         else:
-            self.warnings[_ERROR] = f"the kernel could not repeat the check: {_text(error)}; {REPORT_IT}"
+            self.warnings[_ERROR] = f"the reference interpreter could not repeat the check: {_text(error)}; {REPORT_IT}"
 
     def _fails_in(self, node: Node) -> bool:
         compiled = self.compiled
@@ -286,7 +286,11 @@ class _Opinion:
             others = tuple(each for each in result.limits if each != STOPPED_CLOCK)  # the kernel knows the steps
             return limited(attrs.evolve(result, limits=others), [self.timelock])
         own = self.contradicted.get(id(result))
-        reason = "the kernel contradicts another verdict" if own is None else f"the kernel disagrees: {own}"
+        reason = (
+            "the reference interpreter contradicts another verdict"
+            if own is None
+            else f"the reference interpreter disagrees: {own}"
+        )
         return attrs.evolve(result, verdict=Verdict.UNDETERMINED, reason=reason, traces=())
 
 

@@ -215,7 +215,7 @@ def _not_reached(tester: Tester, threads: int) -> Iterator[str]:
         yield "no calls overlapped"
     functions = {move.call.action.function for move in tester.moves if move.call and move.call.action}
     if marks := [mark for mark in marks_named_by(functions) if mark not in reached.marks]:
-        yield f"marks: {', '.join(marks)}"
+        yield f"coverage points: {', '.join(marks)}"
 
 
 # ---------------------------------------------------------------- pairs of steps

@@ -114,7 +114,7 @@ def _allowed(oracle: Oracle, action: Action[Any], result: Any) -> str:
 def state_rows(oracle: Oracle, heading: str, now: Explanations) -> list[Row]:
     """The states that were possible, and why there might be more."""
     bounded = ", ".join(map(str, oracle.bounded))
-    caveat = [("doubt", f"a budget or a pool of ids has stopped the hidden {bounded}")] if bounded else []
+    caveat = [("doubt", f"a limit in `budgets` or a pool of ids has stopped the hidden {bounded}")] if bounded else []
     return [*listed(heading, [repr(each.state) for each in now]), *caveat]
 
 
@@ -154,7 +154,7 @@ class Reached:
         tried = [f"all pairs of steps {pairs}"] if self.depth else []
         tried += [counted(self.random_runs, "random run")] if self.random_runs else []
         tried += [f"{self.overlapping} overlapping calls"] if self.overlapping else []
-        counts = {"accepted": self.accepted, "refused": self.refused, "marks": self.marks}
+        counts = {"accepted": self.accepted, "refused": self.refused, "coverage": self.marks}
         rows = [(name, ", ".join(f"{key} {count}" for key, count in each.items())) for name, each in counts.items()]
         rows = [("tried", "; ".join(tried)), *rows, *(("not reached", each) for each in self.not_reached)]
         headline = f"no mismatch in {counted(self.calls, 'call')} of {counted(self.runs, 'run')}; this is no proof"

@@ -109,7 +109,7 @@ class Exploration:
                 self.cut = INTERRUPTED if self.stop.interrupted else seconds_bound(self.profile.seconds)
             for report in workers.ahead() if stopped_by(self.cut) in _BY_CHANCE else ():
                 self._add(report)
-        self.cut = self.cut or StopReason(f"{self.examples:,} examples")
+        self.cut = self.cut or StopReason(f"{self.examples:,} scenarios")
 
     def _add_reports(self, workers: Workers) -> None:
         for report in workers.reports():

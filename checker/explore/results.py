@@ -136,13 +136,13 @@ def _result(exploration: Exploration, key: Key, statuses: Sequence[PropertyStatu
     if exploration.error:
         return result_for(instance, Verdict.ERROR, exploration.error)
     if not claims and not watches_given(instance):
-        return result_for(instance, None, "made no claim in these walks")
+        return result_for(instance, None, "made no claim in these runs")
     return result_for(instance, Verdict.UNDETERMINED, _no_counterexample(exploration))
 
 
 def _no_counterexample(exploration: Exploration) -> str:
     walks = sum(tally.walks for tally in exploration.tallies.values())
-    sample = f"no counterexample in {walks:,} walks, {exploration.seen:,} states"
+    sample = f"no counterexample in {walks:,} runs, {exploration.seen:,} states"
     return joined_reasons([quoting(f"{sample} (", exploration.cut, ")") if exploration.cut else sample, PROVES_NOTHING])
 
 

@@ -119,5 +119,5 @@ class StopConditions:
         if nothing_is_left:
             return ALL_DECIDED
         if self.idle_walks >= MAX_IDLE_WALKS * self.scopes:
-            return StopReason(f"the last {self.idle_walks:,} walks met no new state")
+            return StopReason(f"the last {self.idle_walks:,} runs met no new state")
         return None

@@ -33,7 +33,7 @@ class Names:
             return found
         excluded = [each for each, budget in self._machine.system.budgets.items() if budget == 0]
         if any(action is each or name in (each.name, str(each)) for each in excluded):
-            raise UsageError.at(place, f"the budget of {action} is 0, so it never happens; give it a budget")
+            raise UsageError.at(place, f"`budgets` allows {action} 0 times, so it never happens; raise that number")
         raise unknown("action", str(action), (each.name for each in calls), place)
 
     def of_event(self, event: Event, place: str = "") -> tuple[Call, ...]:

@@ -67,7 +67,7 @@ def trial_text(trial: Trial, property_name: str, objects: Sequence[str]) -> str:
         Effect.REFUTED: f"With {change}, {refuted} still REFUTED{reason}",
         Effect.HARM: f"Do not make {change}, because {refuted} then REFUTED{reason}",
         Effect.HANGS: f"Make {change} only in a new installation, because the update of running pods hangs{reason}",
-        Effect.UNDECIDED: f"With {change}, {property_name} is not decided{reason}",
+        Effect.UNDECIDED: f"With {change}, {property_name} is UNDETERMINED{reason}",
         Effect.NOT_TRIED: f"{change.capitalize()} could not be tried{reason}",
     }[trial.effect].rstrip()
     if trial.still_refuted:

@@ -23,5 +23,5 @@ def trace_layout(trace: Trace) -> Layout:
     needs_own_lanes = is_blamed or any(each.place or not each.fault for each in own)
     pods = trace.pod_lanes
     if pods and (pods.components or pods.blame or not needs_own_lanes):
-        return layout_of(pods)
+        return layout_of(pods, trace.property_name)
     return steps_layout(*focused(trace))

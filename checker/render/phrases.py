@@ -39,7 +39,7 @@ class ChangeCells:
 
 
 def change_cells(change: Change) -> ChangeCells:
-    """Split a change into cells: `+ Pod/web-b`, or `Pod/web-a`, `.spec.nodeName`, `- -> n1`."""
+    """Split a change into cells: `+ Pod/web-b`, or `Pod/web-a`, `.spec.nodeName`, `None -> n1`."""
     name, path = printable(change.object_name), printable(change.path)
     if change.before == change.after and not change.after:
         return ChangeCells(name, path, "")
@@ -49,7 +49,7 @@ def change_cells(change: Change) -> ChangeCells:
     if change.after is None:
         before = printable(change.before)
         return ChangeCells(name, path, f"- {before or UNSET}") if path else ChangeCells(f"- {name}", "", before)
-    return ChangeCells(name, path, f"{printable(change.before) or UNSET} -> {printable(change.after) or UNSET}")
+    return ChangeCells(name, path, f"{printable(change.before) or None} -> {printable(change.after) or None}")
 
 
 def is_api_object(change: Change) -> bool:
@@ -201,7 +201,7 @@ def _false_since(trace: Trace) -> list[str]:
         "again_and_again": "this stops happening",
         "always_eventually": "from some moment on, this is never true again",
     }
-    return [endings.get(trace.kind, "this does not become true permanently")]
+    return [endings.get(trace.kind, "this does not stay true")]
 
 
 def witness_text(witness: Witness) -> str:

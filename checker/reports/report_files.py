@@ -116,7 +116,7 @@ class ReportFile:
 
 
 REPORT_FILES: Mapping[str, ReportFile] = {
-    "html": ReportFile("write a page for browsers that shows every story step by step", "files.html_report:html_text"),
+    "html": ReportFile("write an HTML report that shows every trace step by step", "files.html_report:html_text"),
     "junit": ReportFile(
         "write every answer as a test case in JUnit's XML, for GitLab and Jenkins", "files.junit:junit_text"
     ),

@@ -93,7 +93,7 @@ def _facts(title: str, system: System[Any], asked: Collection[str]) -> tuple[tup
         ("system", system.name or title),
         ("components", ", ".join(component.name for component in system.components)),
         ("faults", ", ".join(faults) or "none"),
-        ("budgets", ", ".join(limited)),
+        ("actions", ", ".join(limited)),
         ("start", f"{count} initial states" if count > 1 else "1 initial state"),
     ]
     return tuple((heading, text) for heading, text in facts if text)

@@ -94,9 +94,10 @@ _CODES = (
         summary="A PodDisruptionBudget blocks a drain",
         title="{about} blocks the eviction of {name}",
         cases={"operator": "the operator's PodDisruptionBudget blocks the eviction of {name}"},
-        explanation="The API server refuses an eviction that would leave fewer healthy pods than the budget demands, "
-        "and that of a pod with two budgets. The drain waits until somebody forces it.",
-        remedy="Give each pod one budget with maxUnavailable: 1, or add a replica.",
+        explanation="The API server refuses an eviction that would leave fewer healthy pods than the "
+        "PodDisruptionBudget demands, and that of a pod with two PodDisruptionBudgets. "
+        "The drain waits until somebody forces it.",
+        remedy="Give each pod one PodDisruptionBudget with maxUnavailable: 1, or add a replica.",
         fixes=("one-budget", "budget", "second-pod", "more-instances"),
     ),
     Code(
@@ -406,7 +407,7 @@ CODES_OF_CHECKS = {
 DOUBTFUL_INPUT, DOUBTFUL_CHECK, STRICT, EXCEPTION = "doubtful-input", "doubtful-check", "strict", "exception"
 CODES_OF_REPORTS = {
     DOUBTFUL_INPUT: "A file probably has a mistake, or the model ignores something in it that may change a verdict.",
-    DOUBTFUL_CHECK: "The check may test less than you expect, for example because a fault never happened.",
+    DOUBTFUL_CHECK: "The check may be vacuous: it tests less than you expect, for example if a fault never happened.",
     STRICT: "Nothing is REFUTED, but --strict counts a warning, an unread part, or a caveat that weakens a proof.",
     EXCEPTION: "An action or a property has raised an exception, or two searches contradict each other.",
 }

@@ -8,6 +8,7 @@ from attrs import evolve
 
 from clusterproof.data_classes import frozen
 from clusterproof.groups import grouped
+from clusterproof.wording import counted
 
 
 @frozen(kw_only=True)
@@ -36,7 +37,7 @@ def statistics_rows(statistics: Sequence[FunctionStatistics], limit: int = 12) -
     rows = [
         f"{one.calls:,} calls of single statements of {one.name}"
         if one.in_statements
-        else f"{one.calls:,} calls of {one.name}, {one.ways_to_read:,} ways to read"
+        else f"{one.calls:,} calls of {one.name}, {counted(one.ways_to_read, 'distinct read set')}"
         for one in statistics[:limit]
     ]
     rest = statistics[limit:]

@@ -47,9 +47,9 @@ def note_statistics(result: CheckResult) -> None:
     """Report the counts of a search. Below `@given`, Hypothesis reports its own examples instead."""
     if (coverage := result.coverage) is None or currently_in_test_context():
         return
-    runs = f"{counted(coverage.examples, 'example')} with {counted(coverage.walks, 'random run')}"
+    runs = f"{counted(coverage.walks, 'random run')} of {counted(coverage.examples, 'scenario')}"
     if result.cells:
-        runs = counted(coverage.walks, "scenario")
+        runs = counted(coverage.walks, "random run")
     found = counted(sum(len(one.traces) for one in result.properties if one.kind != "reachable"), "counterexample")
     lines = [f"{runs}, {counted(coverage.steps, 'step')} and {found}", *scenario_lines(result)]
     heading = f"  - during explore with the seed {coverage.seed} ({result.seconds:.2f} seconds):"

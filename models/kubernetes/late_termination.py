@@ -170,7 +170,7 @@ def _obstacles_in(scope: ClusterScope) -> Iterator[str]:
     if scope.quotas:
         yield "a quota may refuse requests"
     if any(parts_of_shared_budgets(scope)):
-        yield "a budget selects pods of several workloads"
+        yield "a PodDisruptionBudget selects pods of several workloads"
 
 
 def _is_healthy(c: Cluster) -> bool:

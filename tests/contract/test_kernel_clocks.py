@@ -107,7 +107,7 @@ def test_a_proof_says_if_its_allowance_has_ended(monkeypatch: pytest.MonkeyPatch
     """The verdict stays, and a test warns; timing="ticks" gives no proof without the whole search."""
     monkeypatch.setattr(finer_clocks, "PROOF_STATES", 20)
 
-    with pytest.warns(testing.SpecWarning, match="PROVED, but steps were tried only when a timer was due"):
+    with pytest.warns(testing.SpecWarning, match="PROVED, but time advanced only from timer to timer"):
         result = testing.check(store(15, 2))
     ticking = attrs.evolve(store(15, 2), timing="ticks")
 
@@ -127,7 +127,7 @@ def test_a_reached_goal_says_if_a_claim_may_be_missing(monkeypatch: pytest.Monke
         if s.is_stale:
             yield claim(s.blinks, "it blinks")
 
-    with pytest.warns(testing.SpecWarning, match="PROVED, but steps were tried only when a timer was due"):
+    with pytest.warns(testing.SpecWarning, match="PROVED, but time advanced only from timer to timer"):
         testing.check(store(15, 2, expires))
 
 

@@ -254,7 +254,7 @@ def test_the_kernel_notices_a_weakly_fair_clock(monkeypatch: pytest.MonkeyPatch)
     """It contradicts the loop in which the engines let no time pass."""
     monkeypatch.setattr("clusterproof.runtime.compiled.fairness_of_clock", lambda **_: Fairness.WEAK)
 
-    assert "the kernel disagrees: the claim holds in the counterexample" in reason_of(retrying())
+    assert "the reference interpreter disagrees: the claim holds in the counterexample" in reason_of(retrying())
 
 
 def test_the_engines_notice_a_weakly_fair_clock_of_the_kernel(monkeypatch: pytest.MonkeyPatch) -> None:
@@ -285,7 +285,7 @@ def test_timers_without_a_clock_are_weakly_fair(is_planted: bool, monkeypatch: p
             return tuple(attrs.evolve(each, fairness=Fairness.STRONG) for each in instances(compiled))
 
         monkeypatch.setattr(Compiled, "_instances", all_strong)
-        assert "the kernel disagrees" in reason_of(system)
+        assert "the reference interpreter disagrees" in reason_of(system)
     else:
         result = check_system(system)
         assert (result.verdict, result.second_opinion.replayed) == (Verdict.REFUTED, 1)

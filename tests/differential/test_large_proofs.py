@@ -189,7 +189,7 @@ def test_the_last_level_of_a_proof_counts(without_single_orders, monkeypatch):
         (late_traps.read_by_another, "c.copy writes copy at once: c.look depends on it"),
         (comparison_traps.cleared_by_another, "report-stays may notice when c.write_report acts"),
         (late_traps.starts_a_clock, "at once: it is a timer or a held serial number"),
-        (liveness_traps.limited_copies, "at once: the action is not urgent, not fair, or has a budget"),
+        (liveness_traps.limited_copies, "at once: the action is not urgent, not fair, or is limited in `budgets`"),
     ],
 )
 def test_the_result_says_what_prevented_merging(system, line, without_single_orders):

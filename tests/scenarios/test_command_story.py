@@ -74,7 +74,7 @@ def test_the_control_plane_stops_and_the_containers_run_on() -> None:
     """While the control plane is down, kubectl is refused but the port answers; afterwards the same pods exist."""
     text = told("--fault", "stop-control-plane")
     _, _, outage = text.partition("The fault: stop-control-plane")
-    during, _, after = outage.partition("It heals")
+    during, _, after = outage.partition("It recovers")
 
     assert during.count(REFUSED) == 2
     assert "3 of 3 containers keep running:" in during

@@ -286,7 +286,7 @@ def test_stories_and_footprints_end(refused: Callable[..., str], capsys: pytest.
         "the story does not end within 0.1 seconds; write fewer replicas, or --bound seconds=N for more time"
     )
     assert main(["footprint", "-f", "web.yaml", "--start", "apply", "--bound", "seconds=0.1"]) == 0
-    assert "breadth-first and on random walks" in capsys.readouterr().out
+    assert "breadth-first and in random runs" in capsys.readouterr().out
 
 
 # ---------------------------------------------------------------- what the API server accepts

@@ -4,6 +4,7 @@ from __future__ import annotations
 
 import json
 from pathlib import Path
+from typing import Any
 from xml.etree import ElementTree as ET
 
 import attrs
@@ -145,7 +146,7 @@ def test_no_lane_says_up_without_enough_pods() -> None:
 def causes(trace: Trace) -> dict[str, str]:
     """Return what the last column says about each pod."""
     assert from_json(to_json(trace)).dead_end == trace.dead_end
-    assert ">for ever<" in svg_text(trace_layout(trace))
+    assert ">forever<" in svg_text(trace_layout(trace))
     return {name: pod.cause for name, pod in zip(trace.dead_end.pods, trace.dead_end.moments[-1].pods, strict=True)}
 
 
@@ -186,7 +187,7 @@ def test_the_state_graph_has_the_counterexample_of_an_event(tmp_path: Path) -> N
     (tmp_path / "app.yaml").write_text(as_text(app(replicas=1), budget(minAvailable=1)), encoding="utf-8")
     (tmp_path / "check.yaml").write_text("manifests: app.yaml\nevents: upgrade\n", encoding="utf-8")
     assert main(["graph", str(tmp_path / "check.yaml"), f"--out={tmp_path}"]) == 0
-    assert "the claim is false, for ever" in next(tmp_path.glob("*.dot")).read_text(encoding="utf-8")
+    assert "the claim is false, forever" in next(tmp_path.glob("*.dot")).read_text(encoding="utf-8")
 
 
 @pytest.mark.slow
@@ -229,3 +230,19 @@ def dead_end_after(folder: Path, manifests: str, commands: list[str], *actions: 
     about = PropertyInstance(prop=attrs.evolve(RUN, kind="eventually_always"), object_name="Deployment/db")
     found = Counterexample(instance=about, says="", path=Run(steps=tuple(taken), rows=tuple(rows)))
     return dead_end_in(compiled, found, "db is ready", ())
+
+
+@pytest.mark.parametrize(
+    ("name", "stays_down", "events", "title"),
+    [
+        ("replicas-converge", True, ("rollout",), "Deployment/web never converges after rollout"),
+        ("replicas-converge", True, (), "Deployment/web never converges"),
+        ("rollout-completes", True, ("rollout",), "rollout-completes fails for Deployment/web after rollout"),
+        ("has-a-leader", False, (), "has-a-leader fails for Deployment/web without any fault"),
+    ],
+)
+def test_the_title_names_the_property(name: str, events: tuple[str, ...], title: str, *, stays_down: bool) -> None:
+    """Only replicas that do not converge are told in other words."""
+    rest: dict[str, Any] = {"needed": 0, "seconds": None, "pods": (), "moments": ()}
+    outage = Outage(subject="Deployment/web", claim="it holds", stays_down=stays_down, events=events, **rest)
+    assert outage_title(outage, name) == title

@@ -114,7 +114,7 @@ def test_a_deadlock_names_only_the_budget_that_causes_it() -> None:
 
     result = check_system(system, audit=False)
 
-    assert result.traces[0].why.notes == ("desk.ask would be possible, but its budget of 2 is used up",)
+    assert result.traces[0].why.notes == ("desk.ask would be possible, but it may happen at most 2 times",)
     assert not result.warnings
 
 
@@ -195,3 +195,26 @@ def test_runs_when_may_take_the_id(runs_when: Any, states: int) -> None:
     assert check_system(System(Post(), components=[writers])).states == states
     with pytest.raises(SpecError, match=r"test_process_reports\.py:\d+"):
         Component("one", runs_when=lambda _, me: me)
+
+
+def test_a_trace_leaves_out_iterators_and_variables_that_go_out_of_scope(tmp_path: Path) -> None:
+    """A variable that is still in scope is shown when it becomes None."""
+    body = """\
+for _ in range(2):
+    await label('turn')
+seen: int | None = 1
+last: int = 2
+await label('forget')
+seen = None if last else seen
+await label('end')
+assert seen"""
+    module = module_with(tmp_path, body, "s: World, me: int", SYSTEM.replace("[0, 1]", "[0]"))
+    (trace,) = check_system(module.system, engine="reference").traces
+    changes = [(each.path, each.before, each.after) for step in trace.steps for each in step.changes]
+
+    assert [each for each in changes if each[0] != ".at"] == [
+        (".last", "", "2"),
+        (".seen", "", "1"),
+        (".seen", "1", ""),
+    ]
+    assert "1 -> None" in trace_text(trace, "", 120)

@@ -195,7 +195,7 @@ def test_the_trace_keeps_the_shortage() -> None:
     assert [each.closed for each in shortage.nodes if each.name in shortage.struck] == ["lost"]
     assert Path("drawn", f"{path.stem}.svg").read_text() == path.with_suffix(".svg").read_text()
     assert "0 of 2 cores free" in path.with_suffix(".svg").read_text()
-    assert "is stuck" in Path("drawn/old.svg").read_text()
+    assert "never converges" in Path("drawn/old.svg").read_text()
 
 
 def test_pytest_tells_the_steps_once(pytester: pytest.Pytester) -> None:

@@ -255,7 +255,7 @@ def test_a_fix_whose_cell_is_simulated_is_still_one(check, monkeypatch):
     run = check("--event rollout --event worker-lost --workers 3", workload(replicas=3, pod=apart()))
 
     assert "maxSurge" in run.details("fix")[0]
-    assert "not decided: only simulated, because the search is large. However," in run.screen
+    assert "UNDETERMINED: only simulated, because the search is large. However," in run.screen
     assert "However, replicas-converge is still REFUTED after worker-lost." in run.screen
 
 

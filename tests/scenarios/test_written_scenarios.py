@@ -244,7 +244,7 @@ def test_examples_and_statistics_in_pytest():
     text = subprocess.check_output([sys.executable, "-m", "pytest", "--hypothesis-show-statistics"], text=True)
 
     assert result.scenarios.runs == 7
-    assert f"{result.coverage.walks} scenarios" in text.partition("test_it.py::test_it:")[2]
+    assert f"{result.coverage.walks} random runs" in text.partition("test_it.py::test_it:")[2]
     with pytest.raises(UsageError):
         explore(system, examples=0)
 

@@ -142,7 +142,7 @@ def _paths(compiled: Compiled, slots: list[int] | tuple[int, ...]) -> list[str]:
 
 
 def _lines(compiled: Compiled, record: Record, terminal: Terminal) -> list[str]:
-    how = "all there are" if record.complete else "breadth-first and on random walks"
+    how = "all there are" if record.complete else "breadth-first and in random runs"
     lines = [f"recorded in {counted(record.states, 'state')}, {how}"]
     component = ""
     for name in dict.fromkeys(f"{i.component}.{i.name}" for i in compiled.instances):

@@ -65,7 +65,7 @@ from clusterproof.wording import dashed
 MIN_TRIAL_EXAMPLES = 100
 PLAYED = (Cover.NOTHING, *SIMULATED_SIZES, Cover.RUN_WITH_GUESS)
 """The simplifications that matter without a proof."""
-NOTHING_FOUND = joined_reasons(["no scenario broke it", PROVES_NOTHING])
+NOTHING_FOUND = joined_reasons(["no run broke it", PROVES_NOTHING])
 
 
 def explore_events(subject: Subject, search: OneSearch, progress: ProgressLine, *, draws: bool = True) -> CheckResult:

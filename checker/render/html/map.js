@@ -278,7 +278,7 @@ class MapView {
     const box = this.boxes[this.chosen];
     const falling = Object.keys(FATE_LEVELS).flatMap((fate) => box.fates.filter((each) => each[1] === fate).sort((a, b) => a[0] - b[0]));
     const outcome = (status, number) => element("li", { class: `level-${status.level}` }, `${this.events[number].label}: `,
-      box.stories[number] === null ? element("b", null, status.text) : storyButton(box.stories[number], status.text, { class: "name", "aria-label": `${status.text}: show the story` }),
+      box.stories[number] === null ? element("b", null, status.text) : storyButton(box.stories[number], status.text, { class: "name", "aria-label": `${status.text}: show the trace` }),
       " ", element("small", null, status.note));
     return [
       element("header", null, element("h3", null, box.label), element("button", { type: "button", class: "close", onclick: () => this.leave() }, "Close")),

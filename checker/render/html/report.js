@@ -76,7 +76,7 @@ function findingCard(card) {
     element("div", { class: "sides" },
       element("div", null, factList(card.facts), codeOf(card),
         element("div", { class: "buttons" }, stories.length > 1 && "Show it step by step for ", stories.map((number) => storyButton(number, label(number)))),
-        stories.length < card.stories.length ? element("p", { class: "note" }, "Some stories were left out to keep this file small.") : null),
+        stories.length < card.stories.length ? element("p", { class: "note" }, "Some traces were left out to keep this file small.") : null),
       story && !story.picture && preview(story, stories[0])));
 }
 

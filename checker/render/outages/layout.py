@@ -61,9 +61,9 @@ class _Cell(NamedTuple):
     """The rest of the text, if it fits."""
 
 
-def layout_of(outage: Outage) -> Layout:
-    """The picture of an outage."""
-    return _Canvas(outage).layout()
+def layout_of(outage: Outage, property_name: str = "") -> Layout:
+    """The picture of an outage. property_name: the property that it refutes."""
+    return _Canvas(outage, outage_title(outage, property_name)).layout()
 
 
 def _colour(event: int) -> str:
@@ -71,7 +71,7 @@ def _colour(event: int) -> str:
 
 
 def _time_cell(moment: Moment) -> _Cell:
-    return _Cell("for ever", RED, WHITE) if moment.is_for_ever else _Cell(time_of(moment) or "later")
+    return _Cell("forever", RED, WHITE) if moment.is_for_ever else _Cell(time_of(moment) or "later")
 
 
 def _availability_cell(outage: Outage, moment: Moment) -> _Cell:
@@ -98,8 +98,9 @@ def _pod_cell(pod: PodCell) -> _Cell:
 class _Canvas:
     """Draws from the top to the bottom."""
 
-    def __init__(self, outage: Outage) -> None:
+    def __init__(self, outage: Outage, title: str) -> None:
         self.outage = outage
+        self.title = title
         count = len(outage.moments)
         self.narrow = count - 1 if outage.moments[-1].is_for_ever else count
         """The number of columns before the wide one."""
@@ -119,7 +120,7 @@ class _Canvas:
     def layout(self) -> Layout:
         """Draw everything."""
         outage = self.outage
-        self._paragraph(outage_title(outage), 22, INK, is_bold=True)
+        self._paragraph(self.title, 22, INK, is_bold=True)
         if outage.claim:
             self._paragraph(f"expected: {outage.claim}", 15, INK)
         for sentence in outage.blame:
@@ -141,7 +142,7 @@ class _Canvas:
         self._pod_lanes()
         self._totals()
         self._shade_outage(top)
-        return Layout(outage_title(outage), self.width, self.y + MARGIN - GAP, self.shapes)
+        return Layout(self.title, self.width, self.y + MARGIN - GAP, self.shapes)
 
     def _left(self, column: float) -> float:
         return MARGIN + self.headings + min(column, self.narrow) * self.column + max(0, column - self.narrow) * FOR_EVER

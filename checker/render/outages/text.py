@@ -18,16 +18,15 @@ def how_long(outage: Outage) -> str:
     return f" for {duration(outage.seconds)}" if outage.seconds else ""
 
 
-def outage_title(outage: Outage) -> str:
-    """Such as `Service/web is down for 10s: rollout, then drain`."""
+def outage_title(outage: Outage, property_name: str = "") -> str:
+    """Such as `Service/web is down for 10s: rollout, then drain`. property_name: the property that it refutes."""
     events = ", then ".join(outage.events)
-    if outage.claim and not outage.stays_down:
-        when = f"after {events}" if events else "without any fault"
-        return printable(f"A property of {outage.subject} fails {when}")
-    verb = f"is down{how_long(outage)}"
-    if outage.claim:
-        verb = "never settles" if any(each.is_in_loop for each in outage.moments) else "is stuck"
-    return printable(f"{outage.subject} {verb}: {events or 'without any fault'}")
+    if not outage.claim:
+        return printable(f"{outage.subject} is down{how_long(outage)}: {events or 'without any fault'}")
+    when = f"after {events}" if events else "without any fault"
+    if outage.stays_down and property_name in ("", "replicas-converge"):
+        return printable(f"{outage.subject} never converges {when if events else ''}".rstrip())
+    return printable(f"{property_name or 'A property'} fails for {outage.subject} {when}")
 
 
 def time_of(moment: Moment) -> str:

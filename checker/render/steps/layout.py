@@ -60,10 +60,10 @@ def _blame(trace: Trace) -> list[str]:
 def _notes(trace: Trace) -> Iterator[tuple[str, str]]:
     """The lines below the picture, each with its heading."""
     if phrases.ending(trace):
-        yield "for ever", phrases.ending(trace)
+        yield "forever", phrases.ending(trace)
     elif trace.stutters:
-        yield "for ever", "deadlock: no step is possible"
-    yield from (("for ever", phrases.starved_text(each)) for each in trace.starved)
+        yield "forever", "deadlock: no step is possible"
+    yield from (("forever", phrases.starved_text(each)) for each in trace.starved)
     for heading, lines in phrases.reasons(trace, brief=True):
         if heading != "expected":
             yield from ((heading, line.strip()) for line in lines if line not in _blame(trace))
@@ -188,7 +188,7 @@ class _Canvas:
         self._ending()
         indent = max((width_of(heading, SIZE, is_bold=True) for heading, _ in self.notes), default=0) + 14
         for heading, notes in groupby(self.notes, key=lambda each: each[0]):
-            ink = RED if heading == "for ever" else GREY
+            ink = RED if heading == "forever" else GREY
             self._write(MARGIN, self.y, [heading], ink, is_bold=True)
             for text in limited([text for _, text in notes], MAX_LISTED):
                 self._paragraph(text, MARGIN + indent, SIZE, INK)

@@ -27,8 +27,9 @@ def first_line(outcome: ReportData, diagnostics: Sequence[Diagnostic]) -> str:
     named = {e.about for e in outcome.answers if e.after and e.fails and (is_open or e.state == "finding")}
     named.update(name for each in outcome.judgement.mistakes if each.fails for name in each.mistake.workloads)
     if failing := workloads & named:
-        verb = "has" if len(failing) == 1 else "have"
-        text = f"{len(failing):,} of {text} {verb} {'no verdict' if is_open else 'an error'}"
+        verb, has = ("is", "has") if len(failing) == 1 else ("are", "have")
+        state = f"{verb} UNDETERMINED" if is_open else f"{has} an error"
+        text = f"{len(failing):,} of {text} {state}"
     elif qualifiers := [*_qualifiers(outcome, Counter(each.level for each in diagnostics))]:
         word += f" {', '.join(qualifiers)}"
     if events := _events(outcome):

@@ -113,7 +113,8 @@ def _without_verdict(outcome: ReportData) -> Iterator[Diagnostic]:
         if code:  # its reason is a whole diagnostic
             yield Diagnostic(level=level, code=code, title=reason)
             continue
-        title = f"There is no verdict for {some_of(dict.fromkeys(subject(each)[0] for each in own))}"
+        word = "ERROR" if verdict is Verdict.ERROR else "UNDETERMINED"
+        title = f"The verdict is {word} for {some_of(dict.fromkeys(subject(each)[0] for each in own))}"
         events = series(dict.fromkeys(each.after for each in own if each.after), "or") if own[0].after else ""
         yield Diagnostic(
             level=level,

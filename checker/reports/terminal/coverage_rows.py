@@ -15,9 +15,9 @@ MAX_RAREST, MAX_NEVER_CHARACTERS = 3, 80
 
 def coverage_rows(result: CheckResult, coverage: Coverage) -> Iterator[tuple[str, str]]:
     """Rows of (heading, text)."""
-    walks = f"{counted(coverage.walks, 'walk')}, {coverage.examples:,} {'mix' if coverage.examples == 1 else 'mixes'}"
+    runs = f"{counted(coverage.walks, 'random run')} of {counted(coverage.examples, 'scenario')}"
     steps = f"{counted(coverage.steps, 'step')} in {coverage.seconds:.1f} s ({coverage.steps_per_second:,.0f} a second)"
-    yield "walked", f"{walks}, {steps}, {result.seconds:.1f} s in all, {result.peak_mib:.0f} MiB"
+    yield "searched", f"{runs}, {steps}, {result.seconds:.1f} s in all, {result.peak_mib:.0f} MiB"
     yield "states", _states(coverage)
     actions = f"{coverage.actions_taken} of {counted(coverage.actions, 'action')} taken"
     faults = f"{coverage.faults_struck} of {counted(coverage.faults, 'fault')} struck"
@@ -40,7 +40,7 @@ def coverage_rows(result: CheckResult, coverage: Coverage) -> Iterator[tuple[str
 
 def frequency_rows(coverage: Coverage, limit: int | None = None) -> Iterator[tuple[str, str]]:
     """How often each action and each mark was reached. With a limit, a long list has only the rarest ones."""
-    for heading, times in (("actions", coverage.times_taken), ("marks", coverage.times_marked)):
+    for heading, times in (("actions", coverage.times_taken), ("coverage", coverage.times_marked)):
         if times and coverage.walks:
             yield heading, _frequencies(times, limit)
 

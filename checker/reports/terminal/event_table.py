@@ -85,7 +85,7 @@ def meaning(outcome: ReportData) -> str:
     named = f"{series(subject.named)} {'holds' if len(subject.named) == 1 else 'hold'}" if subject.named else ""
     claim = " and ".join(filter(None, ["" if subject.omits_recovery else "the pods come back", named]))
     if outcome.result.coverage is not None:
-        return f'Random scenarios tested whether {claim}. The result "{NONE_FOUND}" is not a proof.'
+        return f'Random runs tested whether {claim}. The result "{NONE_FOUND}" is not a proof.'
     if all(each.word not in (Verdict.PROVED.value, LIMITED) for each in outcome.result.cells):
         return f"The table shows whether {claim} after one event."
     if subject.omits_recovery:

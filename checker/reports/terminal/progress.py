@@ -193,7 +193,7 @@ class ProgressLine:
         return f"{self._activity}, {self._cells_done()}{self._elapsed()} (Ctrl-C ends the search)"
 
     def _cells_done(self) -> str:
-        return f"{self.cells[0]} of {self.cells[1]} cells done, " if self.cells else ""
+        return f"{self.cells[0]} of {self.cells[1]} checks done, " if self.cells else ""
 
     def close(self) -> None:
         """Remove everything."""

@@ -15,8 +15,8 @@ _SKIPPED = {
     Skipped.TOO_LARGE: "Some scenarios for {} were skipped, because they have too many pods or steps.",
     Skipped.UNHEALTHY: "Some scenarios for {} were skipped, because a placement leaves pods unready without any event.",
     Skipped.NEW_NODE: "Some scenarios for {} assume that an autoscaler adds a node.",
-    Skipped.FINDING: "A finding ended the search before it had tried the mixes of events for {}.",
-    Skipped.NO_TIME: "No time was left to mix events for {}. To reach them, set a higher --bound seconds=N.",
+    Skipped.FINDING: "A finding ended the search before it had tried the scenarios with several events for {}.",
+    Skipped.NO_TIME: "No time was left to combine events for {}. To reach them, set a higher --bound seconds=N.",
 }
 
 

@@ -40,7 +40,9 @@ def spent_budgets(compiled: Compiled, row: str) -> Iterator[str]:
     for slot, action in limited.items():
         assert action is not None
         if values[slot] == 0 and _goes_on(compiled, [*values[:slot], 1, *values[slot + 1 :]]):
-            yield f"{action} would be possible, but its budget of {compiled.system.budgets[action]} is used up"
+            budget = compiled.system.budgets[action]
+            times = "once" if budget == 1 else f"{budget} times"
+            yield f"{action} would be possible, but it may happen at most {times}"
 
 
 def _goes_on(compiled: Compiled, values: Sequence[Any]) -> bool:

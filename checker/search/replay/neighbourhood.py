@@ -168,7 +168,7 @@ class _States:
         if found and row in self.false:
             yield "deadlock" if found.instance.prop is NO_DEADLOCK else "the claim is false"
             if found.stutters and row == self.path.rows[-1]:
-                yield "for ever"
+                yield "forever"
             return
         with suppress(SpecError, UserCodeError):
             broken = (each.prop.name for each in self.invariants if not self.compiled.judge(each, row).holds)
@@ -184,7 +184,7 @@ class _States:
             if before in numbers and after in numbers:
                 text = step_text(with_line(trace_step(name), narrated(self.compiled, before, name)))
                 if edge in loop:
-                    text += " (for ever)"
+                    text += " (forever)"
                 yield Edge(
                     source=numbers[before],
                     target=numbers[after],

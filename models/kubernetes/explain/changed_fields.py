@@ -24,7 +24,7 @@ _HIDDEN = {
 """The fields that are not shown, because only properties use them or another line says the same."""
 
 _WORDS: Mapping[tuple[str, ...], tuple[str, str]] = {
-    _POWER: ("down", "up"),
+    _POWER: ("off", "on"),
     _PROCESS: ("stopped", "running"),
     ("machines", "link"): ("cut", "up"),
     ("containers", "heard"): ("no", "yes"),
@@ -46,6 +46,7 @@ def tidy(changes: Sequence[ChangedField]) -> list[ChangedField]:
         _in_words(each)
         for each in changes
         if each.names not in _HIDDEN and cause_of.get(each.object_name, each) is each
+        if not (each.names == ("containers", "probe") and each.after == "off")  # another line has the probe's result
         if not (each.ids[:1] in powered_off and (each.names[0] == "proxies" or each.names == ("nodes", "grace")))
     ]
     if any(each.values[1] is Disk.BEGUN_ANEW for each in kept):

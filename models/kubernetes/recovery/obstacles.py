@@ -32,7 +32,8 @@ def obstacles(states: Sequence[Cluster], event: Action[Any]) -> Iterator[str]:
         "a standby holds up the next ordinal": not ordered_pods(scope).isdisjoint(scope.lock_rivals),
         "each pod changes the scheduler's scores": scope.scheduler != "any-feasible-node",
         "a pod without scores waits once a second node fits": not all(map(can_score, specs)),
-        "a budget selects a DaemonSet and another workload": event is kubectl.drain and _shares_with_daemons(scope),
+        "a PodDisruptionBudget selects a DaemonSet and another workload": event is kubectl.drain
+        and _shares_with_daemons(scope),
         "a spread leaves out tainted nodes": (loses_node or event is kubectl.drain)
         and any(map(_honours_taints, specs)),
         "a pod has not started at the beginning": not all(map(_has_started, states)),

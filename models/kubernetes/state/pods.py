@@ -100,7 +100,7 @@ class Container:
     ready: bool = field(default=False, display=" readiness probe")
     startup: Timer = field(default=Timer(), display=" application starting up")
     """The time until the application listens, unless a probe waits for that."""
-    probe: Timer = field(default=Timer(), display=" awaited probe")
+    probe: Timer = field(default=Timer(), display=" probe timer")
     """The time until the startup or readiness probe has a result, or until a sidecar has started."""
     started: bool = field(default=True, display=" startup probe")
     """Whether the startup probe has succeeded, or there is none."""
@@ -110,7 +110,7 @@ class Container:
     """The kinds of probes that get no answer."""
     liveness: Timer = field(default=Timer(), display=" liveness probe")
     """The time until the liveness probe reaches its failureThreshold."""
-    heard: bool = field(default=False, display=" told to stop")
+    heard: bool = field(default=False, display=" deletion observed")
     """Whether the kubelet knows that the pod is being deleted."""
     stopping: Timer = field(default=Timer(), display=" preStop")
     """The time until SIGTERM, or until SIGKILL if the containers ignore SIGTERM."""

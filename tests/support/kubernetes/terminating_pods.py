@@ -77,7 +77,9 @@ def obstacles(system: System[Any]) -> list[str]:
     compiled, told = Compiled(system), list[str]()
     last = promised_last(compiled, instances_of(compiled, system.properties), told.extend)
     assert last == (() if told else LATE_TERMINATION.actions)
-    return [line.removeprefix("kubelet.hear_deletion, kubelet.stop_container cannot act last: ") for line in told]
+    return [
+        line.removeprefix("kubelet.hear_deletion, kubelet.stop_container: not independent, because ") for line in told
+    ]
 
 
 @attrs.frozen

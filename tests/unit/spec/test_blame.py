@@ -76,5 +76,5 @@ def test_blaming_a_place_is_an_error_also_in_a_function():
     lit = compiled.steps(row).steps[0].row
     (about,) = compiled.property_instances(keeps_a_place)
 
-    with pytest.raises(SpecError, match="blame its id"):
+    with pytest.raises(SpecError, match="name its id"):
         compiled.explained(about, lit)

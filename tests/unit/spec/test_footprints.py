@@ -262,7 +262,7 @@ def test_claims_blame_ids_not_places():
         """Names an object instead of its id."""
         yield claim(c.door, "the door is open", c.hall)
 
-    with pytest.raises(SpecError, match="blame its id"):
+    with pytest.raises(SpecError, match="name its id"):
         judged(nothing_is_wrong)
 
 

@@ -45,7 +45,7 @@ def _about_budgets(manifests: api.Manifests, present: Present) -> str:
         return f"The {BUDGET}s of other namespaces were not read, and may block a drain."
     if present.status.pods and present.lacks(BUDGET) and not manifests.pod_disruption_budgets:
         return (
-            f"The input has no {BUDGET}s, so no budget blocks a drain in this check. "
+            f"The input has no {BUDGET}s, so none blocks a drain in this check. "
             "To include those of your cluster, add the output of kubectl get pdb -A -o yaml with -f."
         )
     return ""

@@ -93,14 +93,14 @@ def _holding(
     lacking = [real for real in map(cluster.real, budget.pods()) if real and real.missing]
     if not (is_by_design or budget.has_failed) and lacking and all(each.is_catching_up for each in lacking):
         return
-    why = f"the pod {held[0].status.name} has several budgets" if overlaps else budget.refusal()
+    why = f"the pod {held[0].status.name} has several PodDisruptionBudgets" if overlaps else budget.refusal()
     nodes = some_of(dict.fromkeys(each.status.node for each in held))
     text = f"{budget.ref} allows no eviction ({why}). That holds up the drain of {nodes}"
     unready = [each.status.name for each in budget.pods() if each.status.is_active and not each.is_healthy]
     if unready and not is_by_design:
         text += f" while the pod {unready[0]} is not ready"
     if operator:
-        text += f", unless the operator of {operator} relaxes the budget"
+        text += f", unless the operator of {operator} relaxes the PodDisruptionBudget"
     is_lasting = (is_by_design or budget.has_failed) and any(each.status.runs_permanently for each in held)
     is_certain = is_lasting and not (operator or budget.is_guessed)
     yield Contradiction(

@@ -23,7 +23,7 @@ class Obstacle(Enum):
     # Why a budget does not recover
     UNREADY = "{about} is not ready{detail}"
     UNREPLACED = "{about} gets no replacement"
-    LACKS_LABELS = "new pods of {about} lack the labels that the budget selects"
+    LACKS_LABELS = "new pods of {about} lack the labels that the PodDisruptionBudget selects"
     # Why a replacement does not run
     MISSING = "{about} does not exist"
     MISSING_KEY = "{about} has no key {detail}"

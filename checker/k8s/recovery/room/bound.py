@@ -45,7 +45,7 @@ class Situation(NamedTuple):
 
 def is_replaced(pods: Pods, event: Effects) -> bool:
     """Whether an event that is not about one workload may give it new pods."""
-    assert event.is_known, "the room is counted only for known effects"
+    assert event.is_known, "capacity is counted only for known effects"
     if pods.kind == "Pod" or not (event.takes_a_worker or event.loses_a_zone or event.reach is Reach.ALL_PODS):
         return False
     if pods.is_daemon_set:

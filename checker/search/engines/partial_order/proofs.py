@@ -71,7 +71,7 @@ class Proofs:
     def obstacles(self) -> Iterator[str]:
         """The reasons why properties need more orders of steps, as sentences."""
         if self.run.engine == "reference":
-            yield "reports cannot be written last: only the learned engine can do this"
+            yield "reports cannot be written last: only the engine that caches transitions can do this"
         elif self.run.exhaustive and self._may_miss_states():
             yield "reports cannot be written last: states recur, or actions recompute fields from each other"
         names = {(instance.prop.name, action) for instance, actions in self.noticed.items() for action in actions}

@@ -32,7 +32,7 @@ NOTICED_ROLES = {"timer", "deadline", "budget", "held serial"}
 
 NOTICED, NOT_POSTPONABLE = (
     "it is a timer or a held serial number",
-    "the action is not urgent, not fair, or has a budget",
+    "the action is not urgent, not fair, or is limited in `budgets`",
 )
 """The reasons for which a field is written at once even if nobody reads it."""
 
@@ -105,7 +105,7 @@ def promised_last(
     actions = dict.fromkeys(each.action for each in compiled.instances if each.action is not None)
     why = promise.obstacle(compiled.system, actions, dict.fromkeys(instance.prop for instance in property_instances))
     if why:
-        explain([f"{', '.join(map(str, promise.actions))} cannot act last: {why}"])
+        explain([f"{', '.join(map(str, promise.actions))}: not independent, because {why}"])
     return () if why else promise.actions
 
 

@@ -70,7 +70,7 @@ def _several_budgets(c: Cluster, n: NodeId, waiting: Sequence[PodId]) -> Iterato
         fixes = {b: SuggestedChange(text, fixes=(deleting([c.scope.budgets[b]]),)) for b in others}
         happened = (
             f"The drain of {n} fails, because {names} select {pods_text(c, pods)}. "
-            "A pod with more than one budget cannot be evicted."
+            "A pod with more than one PodDisruptionBudget cannot be evicted."
         )
         yield Diagnosis(
             happened=(happened,),
@@ -126,7 +126,10 @@ def _of_operator(target: Target, happened: str, pods: Sequence[PodId]) -> Diagno
     """The operator would undo any change of a budget that it makes, so the fix is for its custom object."""
     assert target.maker is not None
     name = str(Ref(target.maker.kind, target.maker.metadata.name, target.maker.metadata.namespace))
-    text = advice(more_instances(target), of=name) or "Configure the operator so that its budget allows evictions."
+    text = (
+        advice(more_instances(target), of=name)
+        or "Configure the operator so that its PodDisruptionBudget allows evictions."
+    )
     return Diagnosis(
         happened=(happened,),
         change=(change(target.workload.source, name, text),),

@@ -95,7 +95,7 @@ def test_a_profile_says_how_long_and_how():
     [
         ({"bounds": Bounds(states=50)}, "the bound of 50 states"),
         ({"bounds": Bounds(seconds=0.3)}, "the bound of 0.3 seconds"),
-        ({"examples": 3}, "3 examples"),
+        ({"examples": 3}, "3 scenarios"),
     ],
     ids=["states", "seconds", "examples"],
 )

@@ -224,10 +224,10 @@ def test_the_state_graph_has_the_loop_and_a_way_out() -> None:
     """The steps of the counterexample are marked, and so is the step that would have made the claim true."""
     graph = graph_of(LAMP)
 
-    assert {each.text for each in graph.edges if each.is_taken} == {"hand.flip()", "hand.flip() (for ever)"}
+    assert {each.text for each in graph.edges if each.is_taken} == {"hand.flip()", "hand.flip() (forever)"}
     assert [each.new_values for each in graph.nodes if each.is_way_out] == [("light = 1",)]
     assert (graph.cut_states, graph.constants) == (0, ("colour = white",))
-    assert graph_of(STUCK).nodes[-1].marks == ("deadlock", "for ever")
+    assert graph_of(STUCK).nodes[-1].marks == ("deadlock", "forever")
 
 
 def test_a_step_that_only_postpones_the_violation_is_no_way_out() -> None:

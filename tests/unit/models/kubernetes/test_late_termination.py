@@ -79,7 +79,7 @@ def test_default_properties():
         ([deployment(), quota("pods: 5")], {}, "resourcequota-controller."),
         ([deployment(), service(), webhook(operations="DELETE")], {}, "a webhook may refuse requests"),
         ([deployment()], DRAIN | {"force": False}, "a pod may keep a drain from beginning"),
-        ([deployment(), OTHER, disruption_budget()], {}, "a budget selects pods of several workloads"),
+        ([deployment(), OTHER, disruption_budget()], {}, "a PodDisruptionBudget selects pods of several workloads"),
     ],
 )
 def test_obstacles_in_a_check(documents, options, why):
