@@ -384,7 +384,7 @@ def _add_explore_options(parser: argparse.ArgumentParser) -> None:
     how.add_argument(
         "--overlaps", action="store_true", help="find outages that need two events, such as a rollout during a drain"
     )
-    how.add_argument("--examples", metavar="N", help="try at most N combinations of faults, actions and parameters")
+    how.add_argument("--examples", metavar="N", help="try at most N scenarios: sets of faults, actions and parameters")
     how.add_argument("--steps", metavar="N", help="the most steps of a run; default: 200")
     how.add_argument("--seed", metavar="N", help="repeat the search that had this seed")
     how.add_argument("--show", metavar="N", default="0", help="also print N runs that broke nothing")

@@ -5,7 +5,7 @@ from __future__ import annotations
 DESCRIPTION = """\
   clusterproof prove                     Does every workload in this folder recover from each event?
   clusterproof drill -f .                Which Services go down meanwhile, and for how long?
-  clusterproof explore -f . --event all  Does a random mix of several events break it?
+  clusterproof explore -f . --event all  Does a random run with several events break it?
 
 clusterproof is a declarative state-machine specification language and model checker for Python,
 with a model of Kubernetes. It finds rollouts that hang, drains that block, and workloads that never

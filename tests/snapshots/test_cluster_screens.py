@@ -51,7 +51,7 @@ SCREENS = {
 def test_what_users_read(name, snapshot):
     """The screen is as in its golden file."""
     words, objects = SCREENS[name]
-    text = re.sub(r"\d+ scenarios?,[^(]+\([^)]+\)", "EXTENT", run_on(words, *objects).out)
+    text = re.sub(r"\d+ random runs?,[^(]+\([^)]+\)", "EXTENT", run_on(words, *objects).out)
 
     snapshot(name, text)
 

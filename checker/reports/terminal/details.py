@@ -56,7 +56,7 @@ def details(outcome: ReportData, diagnostics: Sequence[Diagnostic] = (), changes
         ("wrote", [", ".join(map(str, outcome.evidence.files))]),
         ("", [outcome.evidence.message, outcome.evidence.warning]),
     ]
-    statistics = [("functions", statistics_rows(result.statistics)), ("more orders", result.unmerged[:MAX_UNMERGED])]
+    statistics = [("functions", statistics_rows(result.statistics)), ("not reduced", result.unmerged[:MAX_UNMERGED])]
     unknown = [("unchecked", each) for each in unknown_pod_lines(outcome.subject, result)]
     sections = [
         heading_lines(outcome, diagnostics) if outcome.subject.is_cluster else [],

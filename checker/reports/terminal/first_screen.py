@@ -204,7 +204,7 @@ def extent(outcome: ReportData) -> str:
     if (coverage := result.coverage) is not None:
         runs = f"{counted(coverage.walks, 'random run')}, {counted(coverage.seen, 'state')}"
         if outcome.subject.request.events:
-            runs = f"{counted(coverage.walks, 'scenario')}, {counted(coverage.steps, 'step')}"
+            runs = f"{counted(coverage.walks, 'random run')}, {counted(coverage.steps, 'step')}"
         return f"{runs} in {result.seconds:.1f} s (to repeat them, add --seed {coverage.seed})"
     if result.cells and not result.explorations and result.verdict is Verdict.REFUTED:
         return UNTIL_SIMULATED

@@ -17,10 +17,10 @@ from clusterproof.wording import counted, series, some_of
 
 BASES = {
     Basis.PROMISE: "your promise",
-    Basis.ARGUMENT: "arguments",
+    Basis.ARGUMENT: "assumed conditions",
     Basis.TEST: "tests",
-    Basis.CONSTRUCTION: "enforced conditions",
-    Basis.PROBABILITY: "chance",
+    Basis.CONSTRUCTION: "checked conditions",
+    Basis.PROBABILITY: "probability",
 }
 """The words for each basis, the weakest first."""
 

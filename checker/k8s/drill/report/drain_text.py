@@ -161,7 +161,7 @@ def hang_text(hang: Hang) -> str:
     if hang.unless:
         return f"{text}, unless {series(map(str, hang.unless), 'or')}"
     if hang.obstacle.kind is Obstacle.BUDGET and not hang.repairs:
-        return f"{text}; change the budget first"
+        return f"{text}; change the PodDisruptionBudget first"
     return text
 
 

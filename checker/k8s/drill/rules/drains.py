@@ -38,11 +38,11 @@ def _upgrades(facts: Facts) -> Iterator[tuple[ServiceResult, Outcome]]:
 
 
 @warning(
-    "A budget allows no eviction right now",
+    "A PodDisruptionBudget allows no eviction right now",
     {
-        "": "The budget {0} allows no eviction now ({healthy} of {expected:#pod} healthy, {needed} needed)."
-        "[[ A drain of {nodes} waits.]]",
-        "failure": "The budget {0} allows no eviction now: {failure}.[[ A drain of {nodes} waits.]]",
+        "": "The PodDisruptionBudget {0} allows no eviction now "
+        "({healthy} of {expected:#pod} healthy, {needed} needed).[[ A drain of {nodes} waits.]]",
+        "failure": "The PodDisruptionBudget {0} allows no eviction now: {failure}.[[ A drain of {nodes} waits.]]",
     },
     comes_first=True,
 )
@@ -120,7 +120,7 @@ def job_fails(facts: Facts) -> Iterator[Note]:
 
 
 @error(
-    "A drain evicts all pods of a Service, and no row shows it",
+    "A drain evicts all pods of a Service, and they are not in the table",
     "The drain evicts every ready pod of {0}, and nothing shows that one returns.",
     comes_first=True,
 )

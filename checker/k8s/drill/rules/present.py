@@ -290,8 +290,9 @@ def present_placement(facts: Facts) -> Iterator[Note]:
 
 
 @unchecked(
-    "budgets (the dump has none)",
-    "Budgets, because the dump has none. kubectl get all leaves them out, and cluster-info dump also StatefulSets.",
+    "PodDisruptionBudgets (the dump has none)",
+    "PodDisruptionBudgets, because the dump has none. "
+    "kubectl get all leaves them out, and cluster-info dump also StatefulSets.",
 )
 def missing_budgets(facts: Facts) -> Iterator[Note]:
     """Only `--live` knows that there are none."""
@@ -315,7 +316,7 @@ def other_version(facts: Facts) -> Iterator[Note]:
 
 @unchecked(
     "other namespaces (drop -n)",
-    "The Services and budgets outside of {namespace}, which may go down or block the drain. Leave -n out.",
+    "The Services and PodDisruptionBudgets outside of {namespace}, which may go down or block the drain. Leave -n out.",
 )
 def other_namespaces(facts: Facts) -> Iterator[Note]:
     """A drain evicts the pods of all namespaces."""

@@ -19,7 +19,7 @@ def test_the_report_names_reductions_audit_and_limits(command, here):
     screen, said = (" ".join(command(*words, *more).out.split()) for more in ([], ["-v"]))
 
     assert [word for word in ("reduction", "symmetry", "audit", "no-double-binding") if word in screen] == []
-    assert "arguments (deployment order, placement symmetry, compositional verification) audit" in said
+    assert "assumed conditions (deployment order, placement symmetry, compositional verification) audit" in said
     assert "random runs without reductions broke no proof" in said
     assert "service-available holds as long as one pod answers" in screen
     assert "searched all" not in screen
