@@ -65,11 +65,12 @@ def without_measurements(data):
 @pytest.mark.parametrize(("more", "code"), [("", 0), (BLOCKING, 1)])
 def test_it_writes_the_files_of_its_long_form(more, code):
     """The JSON, JUnit, SARIF and comment are those of `check` with all events and simulated large searches."""
-    write(k8s__web=as_text(WEB, more), long="{events: all, large_searches: simulate}")
+    write(k8s__web=as_text(WEB, more))
     kinds = ("junit", "sarif", "comment")
 
     short = prove("k8s " + " ".join(f"--{each} short.{each}" for each in kinds))
-    long = run_command("check", "long.yaml", "-f", "k8s", *QUICK, *(f"--{each}=long.{each}" for each in kinds))
+    write(k8s__clusterproof="large_searches: simulate")
+    long = run_command("check", "-f", "k8s", "--event=all", *QUICK, *(f"--{each}=long.{each}" for each in kinds))
 
     assert (short.code, long.code) == (code, code)
     assert without_measurements(short.data) == without_measurements(long.data)
