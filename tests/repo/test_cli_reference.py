@@ -13,8 +13,8 @@ from clusterproof.checker.cli.arguments import COMMANDS, command_parser
 HEAD = """\
 # Commands
 
-`clusterproof COMMAND --help` prints the same. For `check`, `explore` and `drill` it has only the common options,
-and `--help-all` has the rest. [Verdicts](verdicts.md) has the exit codes.
+`clusterproof COMMAND --help` prints the same. For `prove`, `check`, `explore` and `drill` it has only the common
+options, and `--help-all` has the rest. [Verdicts](verdicts.md) has the exit codes.
 `tests/repo/test_cli_reference.py` makes the tables from the parser.
 """
 LAST_HEADING = "## Editors and shells\n"
