@@ -37,6 +37,8 @@ from clusterproof.models.kubernetes.api import Source
 from clusterproof.models.kubernetes.manifests.errors import ManifestError
 from clusterproof.paths import relative_path
 
+_TEMPLATE = "it is a template. If it has placeholders for more than images, use a `command` that fills them in"
+
 
 @frozen(kw_only=True, eq=False, slots=False)
 class Entry:
@@ -311,10 +313,9 @@ class _Proposer:
     def _command(self, file: Path, tool: Tool, *, is_first: bool) -> Entry:
         name, folder = self._relative(file), self._relative(file.parent)
         if tool.name == TEMPLATE_ENGINE and not TEMPLATE.search(self.search.workspace.text_or_nothing(file)):
-            # Such a template is valid YAML, and its placeholders are usually in images, which the drill ignores.
+            # Such a template is valid YAML, but what fills it in may be for another stage, or repeat another source.
             if self.search.values.distance(name) < 2:
-                to_do = "If this file has placeholders for more than images, use a `command` that fills them in."
-                return Entry(fields={"path": name}, to_do=to_do)
+                return Entry(fields={"path": name}, doubt=_TEMPLATE, is_question=True)
             return Entry(fields={"path": name}, doubt=Skipped.ENVIRONMENT.value)
         if not tool.command:
             return Entry(fields={"chart": "..."}, doubt=f"{tool.name} deploys from {folder}. List its charts here")

@@ -112,11 +112,23 @@ def test_a_script_names_the_folder_beside_it():
     assert [each.unit.name for each in read_folder(Path(), Settings()).units if each.script] == ["web/base"]
 
 
-def test_templates_that_are_valid_yaml():
-    """That of production is read as it is."""
-    files = {f"k8s/web-{name}.tmpl": workload("web").replace(":1", ":__TAG__") for name in ("production", "staging")}
+@pytest.mark.parametrize("name", ["web", "other"])
+def test_no_template_is_switched_on(name):
+    """A template that is valid YAML is only offered, whether or not it repeats a source."""
+    files = {"k8s/web.yaml": workload("web"), "tofu/web.yaml.tftpl": workload(name).replace(":1", ":${tag}")}
 
-    assert written(files)["sources"] == [{"path": "k8s/web-production.tmpl"}]
+    assert "invalid" not in init(files)
+    assert own_settings()["sources"] == [{"path": "k8s/"}]
+    assert "# Left out, because it is a template." in OWN.read_text()
+    assert "# - path: tofu/web.yaml.tftpl" in OWN.read_text()
+
+
+def test_templates_alone_give_a_draft():
+    """No file is written, and the draft has the template."""
+    write({"k8s/web.tmpl": workload("web").replace(":1", ":__TAG__")})
+
+    assert run_command("init").code == 2
+    assert "# - path: k8s/web.tmpl" in run_command("init", "--print").out
 
 
 @needs_helm
