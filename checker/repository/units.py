@@ -175,6 +175,8 @@ class Rendered:
     """The namespace that the guess of release 0.6 gave it, if that is another one."""
     needed_values: list[str] = Factory(list)
     """The guessed values files without which a chart does not render with those of the user."""
+    failed_values: list[Path] = Factory(list)
+    """The guessed values files with which a chart does not render, so that it has its defaults."""
     destination: str = ""
     """The cluster that an Application names; empty for that of Argo CD itself."""
     is_release: bool = False

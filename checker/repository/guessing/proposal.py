@@ -36,6 +36,7 @@ from clusterproof.data_classes import define, frozen
 from clusterproof.models.kubernetes.api import Source
 from clusterproof.models.kubernetes.manifests.errors import ManifestError
 from clusterproof.paths import relative_path
+from clusterproof.wording import listed
 
 _TEMPLATE = "it is a template. If it has placeholders for more than images, use a `command` that fills them in"
 
@@ -281,6 +282,10 @@ class _Proposer:
     def _chart(self, chart: Path) -> Entry:
         """A chart with the values that its recipe names, or else with those of the environment."""
         values, fields = self.search.values, dict[str, Any](chart=self._relative(chart))
+        rendered = (each for each in self.search.read if each.unit.path == chart)
+        if failed := [self._relative(file) for each in rendered for file in each.failed_values]:
+            to_do = f"The chart does not render with {listed(failed)}, so its default values are used. Set `values`."
+            return Entry(fields=fields, unfinished={"values": failed}, to_do=to_do)
         supplier, own = values.supplier(chart), values.own(chart)
         recipe = supplier.recipe if supplier else None
         if recipe is not None and (tool := self.search.tools.get(recipe.file)) and tool.command:

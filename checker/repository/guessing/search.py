@@ -2,7 +2,6 @@
 
 from __future__ import annotations
 
-import os
 import re
 from collections import Counter
 from collections.abc import Iterable, Mapping
@@ -19,15 +18,15 @@ from clusterproof.checker.repository.gitops.gitops import UnitTree, is_read_with
 from clusterproof.checker.repository.guessing.candidates import SERVING, Candidate, Candidates, values_of
 from clusterproof.checker.repository.guessing.chart_values import ChartValues
 from clusterproof.checker.repository.guessing.dumped_cluster import dump_among
+from clusterproof.checker.repository.guessing.guessed_charts import GuessedCharts
 from clusterproof.checker.repository.guessing.namespaces import DEFAULT, guessed_namespaces, lacks_namespace
 from clusterproof.checker.repository.guessing.other_tools import Tool, tool_of, unit_of
 from clusterproof.checker.repository.guessing.reach import mark_deployers
 from clusterproof.checker.repository.helm.charts import CHART_FILE
-from clusterproof.checker.repository.helm.standalone_charts import release_name, render_chart
+from clusterproof.checker.repository.helm.standalone_charts import release_name
 from clusterproof.checker.repository.kustomizations import NAMES
 from clusterproof.checker.repository.kustomize import render_kustomization
 from clusterproof.checker.repository.plain_files import WORKLOAD, PlainFiles
-from clusterproof.checker.repository.sources import DeclaredSource
 from clusterproof.checker.repository.units import (
     CHART,
     FILES,
@@ -43,7 +42,6 @@ from clusterproof.checker.repository.variants import WORKLOADS
 from clusterproof.checker.repository.workspace import Settings, Workspace
 from clusterproof.data_classes import define
 from clusterproof.models.kubernetes.api import Source
-from clusterproof.models.kubernetes.api.omissions import Reason
 from clusterproof.models.kubernetes.manifests.errors import ManifestError
 from clusterproof.models.kubernetes.manifests.files import files_in, is_directory
 from clusterproof.models.kubernetes.manifests.kinds import CLUSTER_SCOPED
@@ -80,6 +78,7 @@ class Search:
     plain: PlainFiles
     tree: UnitTree
     values: ChartValues
+    charts: GuessedCharts
     read: dict[Rendered, Candidate] = Factory(dict)
     """The candidates that were rendered, also those that Flux or Argo CD then replaced."""
     tools: dict[Path, Tool] = Factory(dict)
@@ -97,7 +96,7 @@ class Search:
         tree = UnitTree.of(workspace)
         candidates = Candidates(tree.kustomizations)
         values = ChartValues(workspace, tree.environments, candidates.is_fixture)
-        return cls(workspace, candidates, PlainFiles(workspace), tree, values)
+        return cls(workspace, candidates, PlainFiles(workspace), tree, values, GuessedCharts(workspace, values))
 
     def guess(self) -> Deployed:
         """Search and render. Raises ManifestError if the folder cannot be searched."""
@@ -287,12 +286,12 @@ class Search:
         elif candidate.unit.kind == CHART:
             into.folders.add(candidate.path)
             made_up = release_name(self.workspace, candidate.path) if guesses else ""
-            self._render_chart(candidate.path, into, made_up)
+            self.charts.render(candidate.path, into, made_up)
         else:
             self.plain.render(candidate.files, into)
         if guesses and (namespace := _usual_namespace(into, made_up)) not in ("", made_up or "default"):
             if made_up:  # templates may use the namespace anywhere
-                self._render_chart(candidate.path, into, namespace)
+                self.charts.render(candidate.path, into, namespace)
             into.resources = [in_default_namespace(each, namespace) for each in into.resources]
             into.assumed_namespace = namespace
 
@@ -320,65 +319,11 @@ class Search:
             unit.resources = [in_default_namespace(each, guess.name) for each in unit.resources]
         elif before != (guess.name or DEFAULT):
             try:
-                self._render_chart(chart, unit, guess.name)
+                self.charts.render(chart, unit, guess.name)
             except (NotRenderedError, *UNREADABLE):  # some charts refuse the default namespace
-                self._render_chart(chart, unit, before)
+                self.charts.render(chart, unit, before)
                 guess = GuessedNamespace(before, is_made_up=True)
         unit.guessed_namespace = guess
-
-    @property
-    def _has_only_typed_values(self) -> bool:
-        """Whether the user has named values, and has not asked for those of an environment, too."""
-        settings = self.workspace.settings
-        return bool(settings.values) and not (settings.environment or settings.guesses_as_in_0_6)
-
-    def _render_chart(self, chart: Path, into: Rendered, namespace: str) -> None:
-        """Render a chart with the user's values, those of the environment, or its defaults if nothing supplies any."""
-        workspace, own = self.workspace, self.values.own(chart)
-        if not (own or workspace.settings.values) and (supplier := self.values.supplier(chart)):
-            files = listed([*map(workspace.shown, supplier.files)])
-            where = str(supplier.place) + f" ({files})" * bool(files) if supplier.recipe else files
-            raise NotRenderedError(
-                Reason.VALUES, f"its default values are not used, because {where} seems to override them"
-            )
-        if not (own and self._has_only_typed_values):
-            self._render_with(own, chart, into, namespace)
-            return
-        try:
-            self._render_with((), chart, into, namespace)
-        except NotRenderedError as error:
-            try:
-                self._render_with(own, chart, into, namespace)
-            except (NotRenderedError, *UNREADABLE):
-                raise error from None  # the user has not asked for the guessed file
-            into.needed_values = [*map(workspace.shown, own)]
-
-    def _render_with(self, values: Iterable[Path], chart: Path, into: Rendered, namespace: str) -> None:
-        """Replace what an earlier attempt has given."""
-        workspace = self.workspace
-        for earlier in (
-            into.resources,
-            into.omitted,
-            into.errors,
-            into.warnings,
-            into.releases,
-            into.looked_up,
-            into.silent,
-        ):
-            earlier.clear()
-        source = DeclaredSource(
-            kind=CHART,
-            text=str(chart),
-            place=Source(workspace.shown(chart / CHART_FILE), 1),
-            namespace=namespace,
-            values=[os.fspath(each) for each in values],
-        )
-        try:
-            render_chart(workspace, source, into)
-        except NotRenderedError as error:
-            needs_values = error.reason is Reason.FAILED and not workspace.settings.values
-            is_sign = re.search(r"execution error|\bnil\b|invalid value|schema", error.detail)  # the first: `required`
-            raise NotRenderedError(Reason.VALUES, error.detail) if needs_values and is_sign else error from None
 
     def weights(self) -> Counter[Rendered]:
         """The number of workloads of each top-level unit and of all that it deploys."""
@@ -393,7 +338,7 @@ class Search:
         tree, environments, weights = self.tree, self.tree.environments, self.weights()
         units = [each for each in tree.parents if each.resources or each.omitted or each.errors]
         paths = [each.unit.path for each in units if each.unit.path is not None]
-        has_values = not self._has_only_typed_values or any(each.needed_values for each in units)
+        has_values = not self.charts.has_only_typed_values or any(each.needed_values for each in units)
         has_choice = any(environments.name_of(e) or (has_values and environments.chosen_in(e)) for e in paths)
         has_choice = has_choice or Skipped.ENVIRONMENT in tree.skipped.values()  # the chosen one may be empty
         # A folder that is one kustomization, or has only manifests, leaves nothing to guess.
