@@ -79,6 +79,11 @@ class Flux:
         """The folder of a Kustomization. Raises NotRenderedError."""
         return self._in_source(deployer, deployer.part("spec", "sourceRef"), deployer.text("spec", "path"))
 
+    def chart_folder(self, deployer: Resource) -> Path | None:
+        """The folder of the chart of a HelmRelease; None for a remote chart. Raises NotRenderedError."""
+        chart, _ = self._chart(deployer)
+        return None if isinstance(chart, RemoteChart) else chart
+
     def render_kustomization(self, deployer: Resource, into: Rendered) -> None:
         """Add the objects of a Kustomization. Raises NotRenderedError and ManifestError."""
         folder = self.folder(deployer)

@@ -6,7 +6,7 @@ import re
 from collections import Counter
 from collections.abc import Iterable, Mapping
 from contextlib import closing
-from functools import partial
+from functools import cached_property, partial
 from pathlib import Path
 
 from attrs import Factory
@@ -20,6 +20,7 @@ from clusterproof.checker.repository.guessing.chart_values import ChartValues
 from clusterproof.checker.repository.guessing.dumped_cluster import dump_among
 from clusterproof.checker.repository.guessing.guessed_charts import GuessedCharts
 from clusterproof.checker.repository.guessing.namespaces import DEFAULT, guessed_namespaces, lacks_namespace
+from clusterproof.checker.repository.guessing.other_environments import folders_deployed_from
 from clusterproof.checker.repository.guessing.other_tools import Tool, tool_of, unit_of
 from clusterproof.checker.repository.guessing.reach import mark_deployers
 from clusterproof.checker.repository.helm.charts import CHART_FILE
@@ -69,7 +70,7 @@ def read_folder(folder: Path, settings: Settings) -> Deployed:
         return Search.of(workspace).guess()
 
 
-@define(eq=False)
+@define(eq=False, slots=False)
 class Search:
     """The search for the deployed units of one folder."""
 
@@ -250,9 +251,18 @@ class Search:
         """Why the units that were read so far rule a candidate out, if they do."""
         if self._is_wanted(candidate):
             return None
+        # Unless Flux or Argo CD decide for this environment too, it may get the same unit in another way.
+        if self.claimed and is_read_with(candidate.unit, self._of_other_environments):
+            return Skipped.ENVIRONMENT
         if (self.claimed | self.candidates.switched_off) & {candidate.path, *candidate.path.parents}:
             return Skipped.UNUSED
         return Skipped.VARIANT if self.tree.environments.excludes(candidate.path) else None
+
+    @cached_property
+    def _of_other_environments(self) -> set[Path]:
+        """The folders that Flux or Argo CD deploy to the environments which were not chosen."""
+        others = (each for each in self.candidates.found if self.tree.skipped.get(each.unit) is Skipped.ENVIRONMENT)
+        return folders_deployed_from((file for each in others for file in each.files), self.workspace)
 
     def _deployed_folders(self) -> set[Path]:
         """The folders that Flux or Argo CD have read."""
