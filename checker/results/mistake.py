@@ -46,6 +46,13 @@ class Mistake:
     line: int = 0
     is_for_authors: bool = False
     """Whether it is a warning about an object of a dump that only the author of its manifest can act on."""
+    is_guess: bool = False
+    """Whether it is a warning that only a likeness of names suggests."""
+
+    @property
+    def is_only_shown(self) -> bool:
+        """Whether it is a warning that neither --strict nor a test counts."""
+        return self.is_for_authors or self.is_guess
 
     @property
     def about(self) -> str:

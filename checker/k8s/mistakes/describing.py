@@ -41,6 +41,7 @@ class Describer:
             place=str(note.source or ""),
             file=note.source.file if note.source else "",
             line=note.source.line if note.source else 0,
+            is_guess=note.is_guess,
         )
 
     def _workloads(self, note: Note) -> Iterator[str]:

@@ -58,6 +58,8 @@ class Note:
     """The weakest origin among its facts. An assumed error, mistake or warning becomes a question."""
     only_warns: bool = False
     """Whether it is a mere warning, although the other notes of its rule are mistakes."""
+    is_guess: bool = False
+    """Whether only a likeness of names suggests it, so that it may change no exit code."""
     feared: str = ""
     """The code that the same flaw has at worst, as with the worse answer to a question; empty if there is none."""
     rule: str = ""

@@ -110,7 +110,7 @@ def _consequence(note: Note, facts: ManifestFacts) -> Consequence:
     if note.rule in (*VALIDATION_CODES, *ORDER_CODES):
         return Consequence.WARNS if note.only_warns else Consequence.FAILS
     if note.rule == missing_object.name:  # the user may create it by hand
-        return Consequence.LIMITS
+        return Consequence.WARNS if note.is_guess else Consequence.LIMITS
     if note.rule == missing_backend.name:  # another release may have a missing Service, but cannot add a port
         fails = note.case == "port" and any(_dead_routes(note, facts.manifests))
     elif note.rule == blocked_address.name:  # policies add up, so an unread one may let the proxy in

@@ -1,9 +1,11 @@
 """Finds the objects that pods need, and that should have come with them.
 
 Most objects that no manifest has are brought by the user, and are taken to exist. One that is named after the pod's own
-release is probably meant to be part of it, unless something there may create it.
+release is probably meant to be part of it, unless something there may create it. A Secret whose name ends that
+of another one may have been renamed. That is only a guess, so it limits no proof.
 """
 
+import re
 from collections.abc import Iterator, Sequence
 from functools import cached_property
 
@@ -12,16 +14,18 @@ from clusterproof.checker.k8s.cluster.facts.permissions import account_of, pods_
 from clusterproof.checker.k8s.cluster.facts.reach import UnknownPart, unknown_parts
 from clusterproof.data_classes import frozen
 from clusterproof.groups import grouped
-from clusterproof.models.kubernetes.api import Manifests, Source
+from clusterproof.models.kubernetes.api import Manifests, PodSpec, Source
 from clusterproof.models.kubernetes.api.refs import Ref
 from clusterproof.models.kubernetes.api.status import Identity
 from clusterproof.models.kubernetes.api.written import WrittenObject
-from clusterproof.models.kubernetes.manifests.filled_keys import targets_of
+from clusterproof.models.kubernetes.manifests.filled_keys import keys_written_by, targets_of
 from clusterproof.models.kubernetes.manifests.pod_specs import pod_origins
 
 _RELEASE_LABELS = ("app.kubernetes.io/instance", "release")
 _WITHOUT_OBJECTS = ("Monitor", "Rule", "Route", "Policy", "VirtualService")
 """The endings of custom kinds that charts name after the release, too, but for which nothing creates an object."""
+_GENERIC = re.compile(r"auth|ca|certs?|config|creds|credentials?|env|keys?|password|secrets?|tls|token")
+"""The words with which the names of unrelated Secrets end, too."""
 
 
 @frozen(kw_only=True)
@@ -35,23 +39,42 @@ class MissingObject:
     """If the object exists, and one of the two lacks its namespace: the one with which they would meet."""
 
 
+@frozen(kw_only=True)
+class RenamedSecret:
+    """A Secret that pods need and no manifest has, beside one that has its name after a prefix."""
+
+    user: Ref
+    missing: Ref
+    source: Source
+    longer: Ref
+
+
 def missing_objects(applied: Sequence[Manifests]) -> Iterator[MissingObject]:
     """The missing objects of the workloads in some manifests, which are applied one after the other."""
     supply = _Supply(applied)
     for manifests in applied:
         labels = {each.owner: each.template.labels for each in pod_origins(manifests)}
-        for user, source, spec in pods_in(manifests):
-            written = supply.written.get(user)
-            if written is None or written.is_stored or written.made_by:  # dumps and operators have more than is read
-                continue
+        for user, source, _, ref in supply.absent(manifests):
+            written = supply.written[user]
             own = {**written.metadata.labels, **labels[user]}
             releases = tuple(f"{own[key]}-" for key in _RELEASE_LABELS if own.get(key))
-            for ref in needed_by(spec, written):
-                if ref in supply.written or ref.kind.endswith("Class"):
-                    continue
-                namespace = supply.shared_namespace(written, ref)
-                if (namespace or f"{ref.name}-".startswith(releases)) and not supply.may_create(ref):
-                    yield MissingObject(user=user, missing=ref, source=source, namespace=namespace)
+            namespace = supply.shared_namespace(written, ref)
+            if (namespace or f"{ref.name}-".startswith(releases)) and not supply.may_create(ref):
+                yield MissingObject(user=user, missing=ref, source=source, namespace=namespace)
+
+
+def renamed_secrets(manifests: Manifests) -> Iterator[RenamedSecret]:
+    """The Secrets that seem to have got a prefix, while pods still ask for the old name."""
+    supply = _Supply([manifests])
+    for user, source, spec, ref in supply.absent(manifests):
+        if ref.kind == "Secret" and not all(map(_GENERIC.fullmatch, ref.name.split("-"))):
+            needed = {each.key for each in spec.required_keys if (each.kind, each.name) == (ref.kind, ref.name)}
+            fitting = (each for each, keys in supply.secrets.items() if keys is None or needed <= keys)
+            longer = [
+                each for each in fitting if each.namespace == ref.namespace and each.name.endswith(f"-{ref.name}")
+            ]
+            if len(longer) == 1 and not supply.may_create(ref):  # an ending that several share is a convention
+                yield RenamedSecret(user=user, missing=ref, source=source, longer=longer[0])
 
 
 def explained_objects(applied: Sequence[Manifests]) -> frozenset[str]:
@@ -76,6 +99,23 @@ class _Supply:
     @cached_property
     def written(self) -> dict[Ref, WrittenObject]:
         return {Ref.to(each): each for manifests in self.applied for each in manifests.written}
+
+    @cached_property
+    def secrets(self) -> dict[Ref, frozenset[str] | None]:
+        """The Secrets that are written or ordered from a controller, each with its keys if they are known."""
+        makers = (each for each in self.written.values() if each.kind.endswith("Secret"))
+        made = {Ref(kind, name, space): keys_written_by(e) for e in makers for kind, space, name in targets_of(e)}
+        return {Ref.to(each): each.keys or None for one in self.applied for each in one.secrets} | made
+
+    def absent(self, manifests: Manifests) -> Iterator[tuple[Ref, Source, PodSpec, Ref]]:
+        """Each object that creates pods, with its place, their spec, and an object that they need and nothing has."""
+        for user, source, spec in pods_in(manifests):
+            written = self.written.get(user)
+            if written is None or written.is_stored or written.made_by:  # dumps and operators have more than is read
+                continue
+            for ref in needed_by(spec, written):
+                if ref not in self.written and not ref.kind.endswith("Class"):
+                    yield user, source, spec, ref
 
     def shared_namespace(self, user: WrittenObject, missing: Ref) -> str:
         """The namespace in which an object and its user would meet, if only one of them names it; otherwise empty."""

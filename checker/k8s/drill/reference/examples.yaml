@@ -728,7 +728,8 @@ memory-eviction:
 missing-object:
   explanation: >-
     A Secret, ConfigMap, claim or ServiceAccount is named after the pods' Helm release, and nothing there has it or may
-    create it. Or it is in another namespace, because only one of the two names a namespace.
+    create it. Or it is in another namespace, because only one of the two names a namespace. A missing Secret
+    whose name ends that of another Secret may have been renamed. That is a guess, which --strict does not count.
   workload: {metadata: {labels: {app.kubernetes.io/instance: shop}}}
   pod: {serviceAccountName: shop-web}
 created-too-late:

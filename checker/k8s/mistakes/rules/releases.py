@@ -3,7 +3,9 @@
 import re
 from collections.abc import Iterator, Mapping, Sequence
 
-from clusterproof.checker.k8s.cluster.facts.missing_objects import missing_objects
+from attrs import evolve
+
+from clusterproof.checker.k8s.cluster.facts.missing_objects import missing_objects, renamed_secrets
 from clusterproof.checker.k8s.mistakes.notes import Note, note_on
 from clusterproof.checker.k8s.mistakes.rule import ManifestFacts, warning
 from clusterproof.models.kubernetes.api import Manifests
@@ -30,17 +32,25 @@ Source: https://helm.sh/docs/chart_best_practices/labels/
         "The name suggests that it belongs to their release, which does not contain it.",
         "namespace": "The pods of {0:kind} do not start without {1:kind}, which is in another namespace, because only "
         "one of the two names a namespace.",
+        "renamed": "The pods of {0:kind} do not start without {1:kind}, which is not in the manifests. "
+        "It might have been renamed to {longer}. This is a guess from the names.",
     },
     {
         "": "Add the object or correct the name, unless you create the object separately.",
         "namespace": "If both are applied in {namespace}, add -n {namespace}.",
+        "renamed": "Correct the name, unless you create the Secret separately.",
     },
 )
 def missing_object(facts: ManifestFacts) -> Iterator[Note]:
     """The simulation and the proofs take it to exist."""
-    for each in missing_objects([facts.manifests]):
+    found = [*missing_objects([facts.manifests])]
+    for each in found:
         case = "namespace" if each.namespace else ""
         yield note_on(each.user, each.missing, source=each.source, case=case, namespace=each.namespace)
+    known = {(each.user, each.missing) for each in found}
+    for guess in (each for each in renamed_secrets(facts.manifests) if (each.user, each.missing) not in known):
+        note = note_on(guess.user, guess.missing, source=guess.source, case="renamed", longer=guess.longer.name)
+        yield evolve(note, is_guess=True)
 
 
 @warning(
