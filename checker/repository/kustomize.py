@@ -5,6 +5,8 @@ charts are rendered already, and kustomize is asked to say from which file each 
 
 Flux lets a kustomization load files from outside its folder. The copy has these files inside the folder instead. So
 kustomize keeps its own load restrictions, and refuses any path that has not passed the border.
+
+Environments share most of their builds. So the copy is first only planned, and written if no equal one was built.
 """
 
 from __future__ import annotations
@@ -32,7 +34,7 @@ from clusterproof.checker.repository.kustomizations import (
     with_paths,
 )
 from clusterproof.checker.repository.kustomize_origins import Origins
-from clusterproof.checker.repository.memo import digest_of
+from clusterproof.checker.repository.memo import digest_of_files
 from clusterproof.checker.repository.units import BASE, CHART, NotRenderedError, Rendered, Unit
 from clusterproof.checker.repository.workspace import Workspace
 from clusterproof.data_classes import define
@@ -136,8 +138,8 @@ class _Build:
     """Further objects of the top kustomization."""
     plugins: dict[Path, list[Resource] | None] = Factory(dict)
     """The plugins that kustomizations make, by folder; None while they are being built."""
-    scratch: Path = field(init=False)
-    """The folder that stands for the root of the file system."""
+    copy: dict[Path, Path | str] = field(init=False, factory=dict)
+    """The files of the copy in the order in which they are written, each with its original or its text."""
     made: dict[Path, list[Resource]] = field(init=False, factory=dict)
     """The objects that are in no file, such as those of charts, by their generated file."""
     generators: dict[Kustomization, list[Resource]] = field(init=False, factory=dict)
@@ -147,7 +149,7 @@ class _Build:
 
     def run(self, top: Kustomization, *, keeps_local: bool = False) -> list[Resource]:
         """The objects. keeps_local: whether to include those that are marked as not meant for a cluster."""
-        self.scratch, before, tree = self.workspace.new_folder(), len(self.into.omitted), top.tree()
+        before, tree = len(self.into.omitted), top.tree()
         copies = {each: self._fields(each, top) for each in tree}
         copies[top]["resources"] += self._generated(top.folder / "clusterproof-given.yaml", self.given)
         copies[top]["buildMetadata"] = ["originAnnotations"]
@@ -155,11 +157,9 @@ class _Build:
             copies[top]["commonAnnotations"] = {_LOCAL_CONFIG: "false"}
         for each, fields in copies.items():  # last, so that no file of the repository can take their place
             self._write(each.folder / NAMES[0], json.dumps(fields, ensure_ascii=False))
-        downloads = self.workspace.settings.fetch and any(each.remote for each in tree)
-        folder = self._in_copy(top.folder)
-        inputs = digest_of(self.command, self.scratch, folder)
+        inputs, self.workspace.ran_programs = self._digest(top), True
         try:
-            text = self.workspace.run_once(inputs, [*self.command, str(folder)], self.scratch, network=downloads)
+            text = self.workspace.settings.memo.once(inputs, partial(self._printed, top))
         except NotRenderedError as error:
             taken_out = self.into.omitted[before:]
             del self.into.omitted[before:]
@@ -168,7 +168,29 @@ class _Build:
             missing = self.into.omitted[before:]
             self.into.omitted[before:] = [evolve(each, destinations=frozenset([str(namespace)])) for each in missing]
         origins = Origins(self.workspace, top, self.made, self.moved)
-        return [*map(origins.placed, self.workspace.parsed(text, top.written.file))]
+        return origins.all_placed(self.workspace.parsed(text, top.written.file), inputs)
+
+    def _digest(self, top: Kustomization) -> str:
+        """A checksum of all that kustomize gets. It is the same for another checkout of the same files."""
+        contents = ((path, e.encode() if isinstance(e, str) else e.read_bytes()) for path, e in self.copy.items())
+        return digest_of_files(self.command, ((relative_path(path, top.folder), each) for path, each in contents))
+
+    def _printed(self, top: Kustomization) -> str:
+        """Write the copy, and return what kustomize prints for it. Raises NotRenderedError."""
+        scratch = self.workspace.new_folder()  # it stands for the root of the file system
+
+        def in_copy(path: Path) -> Path:
+            return scratch / path.relative_to(path.anchor)
+
+        for path, content in self.copy.items():
+            in_copy(path).parent.mkdir(parents=True, exist_ok=True)
+            if isinstance(content, str):
+                in_copy(path).write_text(content, encoding="utf-8")
+            else:
+                shutil.copyfile(content, in_copy(path))
+        downloads = self.workspace.settings.fetch and any(each.remote for each in top.tree())
+        folder = in_copy(Path(os.path.normpath(top.folder)))
+        return self.workspace.run([*self.command, str(folder)], scratch, network=downloads)
 
     def _failure(self, message: str, tree: list[Kustomization], taken_out: list[Omission]) -> NotRenderedError:
         """Why kustomize has failed. Raises ManifestError for a mistake whose line is known."""
@@ -180,12 +202,11 @@ class _Build:
         reason = Reason.DOWNLOAD if is_download else Reason.FAILED
         return NotRenderedError(reason, self.workspace.secrets.masked(self._last_cause(message)))
 
-    def _in_copy(self, path: Path) -> Path:
-        return self.scratch / Path(os.path.normpath(path)).relative_to(path.anchor)
-
-    def _write(self, path: Path, text: str) -> None:
-        self._in_copy(path).parent.mkdir(parents=True, exist_ok=True)
-        self._in_copy(path).write_text(text, encoding="utf-8")
+    def _write(self, path: Path, content: Path | str) -> None:
+        """Add a file to the copy. It comes last, because some file systems take two spellings for one name."""
+        path = Path(os.path.normpath(path))
+        self.copy.pop(path, None)
+        self.copy[path] = content
 
     def _generated(self, file: Path, resources: list[Resource]) -> list[str]:
         """Write objects to a file of the copy, and return its name; nothing if there are none."""
@@ -206,9 +227,7 @@ class _Build:
         if Path(text).is_absolute() or ".." in Path(text).parts or Path(text).name in NAMES:
             text = f"{_MOVED}/{len(self.moved)}/{Path(text).name}"
             self.moved[kustomization.folder / text] = file
-        copy = self._in_copy(kustomization.folder / text)
-        copy.parent.mkdir(parents=True, exist_ok=True)
-        shutil.copyfile(file, copy)
+        self._write(kustomization.folder / text, file)
         return text
 
     def _fields(self, kustomization: Kustomization, top: Kustomization) -> dict[str, Any]:

@@ -4,11 +4,11 @@ from __future__ import annotations
 
 import os
 import re
-from collections.abc import Iterator, Mapping
+from collections.abc import Iterator, Mapping, Sequence
 from contextlib import suppress
 from pathlib import Path
 
-from attrs import field
+from attrs import evolve, field
 
 from clusterproof.checker.repository.kustomizations import Kustomization
 from clusterproof.checker.repository.workspace import Workspace
@@ -50,7 +50,23 @@ class Origins:
                 self._chains.setdefault(file, []).append(chain)
             pending += ((each, *chain) for each in chain[0].below.values() if each not in chain)
 
-    def placed(self, node: Node) -> Resource:
+    def all_placed(self, nodes: Sequence[Node], inputs: str) -> list[Resource]:
+        """The objects that kustomize printed. inputs: the checksum of the files that it got.
+
+        The result is reused for equal files with equal names. The checksum lacks the lines of the kustomizations, which
+        are therefore in the key, and those of generated objects, which are therefore placed each time.
+        """
+        if self.made:
+            return [*map(self._placed, nodes)]
+        for file in self._chains:
+            with suppress(ManifestError):
+                self.workspace.resources(file)  # each workspace has to learn the values of the Secrets
+        tree = [(each.folder, each.files, each.written, each.parts) for each in self.top.tree()]
+        key = "placed", inputs, self.workspace.given_path, self.workspace.folder, Path.cwd(), repr(tree)
+        placed = self.workspace.settings.memo.once(key, lambda: [*map(self._placed, nodes)])
+        return [evolve(each) for each in placed]  # objects are told apart by their identity
+
+    def _placed(self, node: Node) -> Resource:
         """An object that kustomize printed, with the lines of its file."""
         built = Resource(with_text(node, ORIGIN, None), self.top.written.file)
         origin = next(iter(Resource(node, "").embedded(*ORIGIN)), Resource.empty(""))

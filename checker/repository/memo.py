@@ -90,8 +90,11 @@ class Memo:
 
 def digest_of(words: Iterable[str], folder: Path, base: Path) -> str:
     """A checksum of all that a renderer gets: its arguments, and the files in its folder, named relative to base."""
-    files: list[tuple[str, bytes]] = []
-    for parent, _, names in os.walk(folder):
-        relative = relative_path(parent, base)
-        files += ((f"{relative}/{name}", hashlib.sha256(Path(parent, name).read_bytes()).digest()) for name in names)
-    return hashlib.sha256(repr(([*words], sorted(files))).encode()).hexdigest()
+    files = (Path(parent, name) for parent, _, names in os.walk(folder) for name in names)
+    return digest_of_files(words, ((relative_path(each, base), each.read_bytes()) for each in files))
+
+
+def digest_of_files(words: Iterable[str], files: Iterable[tuple[str, bytes]]) -> str:
+    """A checksum of some arguments, and of the names and contents of some files."""
+    digests = sorted((name, hashlib.sha256(content).digest()) for name, content in files)
+    return hashlib.sha256(repr(([*words], digests)).encode()).hexdigest()
