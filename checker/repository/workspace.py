@@ -77,6 +77,8 @@ class Settings:
     """Whether a chart of the repository may be rendered in place of its published copy."""
     guesses_as_in_0_6: bool = False
     """Whether each of several charts gets its own namespace, and `values` come on top of a guessed file."""
+    guesses_as_in_0_8: bool = False
+    """Whether the guess ignores other environments' deployers, and leaves out a chart whose guessed values fail."""
     namespaces: Mapping[str, GuessedNamespace] = Factory(dict)
     """The guesses for another version, by `path_in`. A guess that differs would look like a change of all objects."""
     components: Mapping[Path, Path] = Factory(dict)

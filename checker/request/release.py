@@ -45,13 +45,22 @@ class Release(IntEnum):
     A node can be equal to others although a pod or another object has its name.
     A check without events also begins in the placement of a dump.
     """
+    V0_9 = 9
+    """The guess leaves out what another environment deploys, and takes a chart's defaults if guessed values fail."""
 
 
 NEWEST = max(Release)
 
 MODEL = "model"
 """The setting in which pinned tests name their release. Every check of events has it."""
-MODELS = {"0.4": Release.V0_5_FILES, "0.5": Release.V0_5, "0.6": Release.V0_6, "0.7": Release.V0_7, "0.8": Release.V0_8}
+MODELS = {
+    "0.4": Release.V0_5_FILES,
+    "0.5": Release.V0_5,
+    "0.6": Release.V0_6,
+    "0.7": Release.V0_7,
+    "0.8": Release.V0_8,
+    "0.9": Release.V0_9,
+}
 """The newest release that each of its values allows. The first is the default."""
 NEWEST_MODEL = [*MODELS][-1]
 

@@ -66,7 +66,7 @@ it first reports these mistakes:
 | fails | `created-too-late`, for [a chart alone or a new object](repositories.md#the-order-of-an-installation) |
 | fails with `--from` | `refused-update`, `lost-name` |
 | fails with `--from` | a Service that [no longer answers](changes.md#a-service-that-no-longer-answers) |
-| `PROVED, but` | `missing-object` |
+| `PROVED, but` | `missing-object`; it only warns for a Secret that may have been renamed |
 | warns | `fixed-version`, `wide-selector`, `reset-replicas`, `idle-spread`, `heap-above-limit`, `doubtful-value` |
 | warns | `vital-webhook`, `registry-cycle`, `certificate-expired`, and the drill's [other mistakes](#mistakes) |
 | warns with `--from` | `lost-data`, `lost-host`, `reinstall`, `no-restart` |

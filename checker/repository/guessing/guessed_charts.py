@@ -56,7 +56,8 @@ class GuessedCharts:
         A file that merely has the keys of a chart may be stale. One that a script names is known to be in use.
         """
         files = listed([*map(self.workspace.shown, supplier.files)])
-        if supplier.recipe is None and self._fails_with(supplier.files, chart, namespace):
+        is_guess = supplier.recipe is None and not self.workspace.settings.guesses_as_in_0_8
+        if is_guess and self._fails_with(supplier.files, chart, namespace):
             self._render_with((), chart, into, namespace)
             into.failed_values = [*supplier.files]
             into.warnings.append(

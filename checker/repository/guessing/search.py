@@ -9,7 +9,7 @@ from contextlib import closing
 from functools import cached_property, partial
 from pathlib import Path
 
-from attrs import Factory
+from attrs import Factory, evolve
 
 from clusterproof.checker.repository.deployed import Deployed, deployed_of
 from clusterproof.checker.repository.environments import rank
@@ -41,6 +41,7 @@ from clusterproof.checker.repository.units import (
 )
 from clusterproof.checker.repository.variants import WORKLOADS
 from clusterproof.checker.repository.workspace import Settings, Workspace
+from clusterproof.checker.request.release import NEWEST, Release
 from clusterproof.data_classes import define
 from clusterproof.models.kubernetes.api import Source
 from clusterproof.models.kubernetes.manifests.errors import ManifestError
@@ -52,13 +53,18 @@ from clusterproof.wording import listed
 _WORKLOAD = re.compile(rf"^kind: *[\"']?({'|'.join(sorted(WORKLOADS))})\b", re.MULTILINE)
 
 
-def folders_among(paths: Iterable[str], namespace: str, *, as_in_0_6: bool = False) -> dict[str, Deployed]:
-    """Read the folders among some paths without any program. Raises ManifestError."""
+def guessing_as(release: Release, settings: Settings) -> Settings:
+    """The settings with which a folder gives what it gave in a release, as a stored trace needs it."""
+    return evolve(settings, guesses_as_in_0_6=release <= Release.V0_6, guesses_as_in_0_8=release <= Release.V0_8)
+
+
+def folders_among(paths: Iterable[str], namespace: str, release: Release = NEWEST) -> dict[str, Deployed]:
+    """Read the folders among some paths without any program, as a release guesses them. Raises ManifestError."""
     found: dict[str, Deployed] = {}
     for name in paths:
         path = Path(name)
         if is_directory(path):
-            found[name] = read_folder(path, Settings(namespace=namespace, guesses_as_in_0_6=as_in_0_6))
+            found[name] = read_folder(path, guessing_as(release, Settings(namespace=namespace)))
         elif path.name in NAMES:
             raise ManifestError(name, 1, "file", f"is a kustomization; write -k {path.parent}")
     return found
@@ -261,6 +267,8 @@ class Search:
     @cached_property
     def _of_other_environments(self) -> set[Path]:
         """The folders that Flux or Argo CD deploy to the environments which were not chosen."""
+        if self.workspace.settings.guesses_as_in_0_8:
+            return set()
         others = (each for each in self.candidates.found if self.tree.skipped.get(each.unit) is Skipped.ENVIRONMENT)
         return folders_deployed_from((file for each in others for file in each.files), self.workspace)
 
