@@ -5,6 +5,7 @@ from __future__ import annotations
 from enum import Enum
 
 from clusterproof.data_classes import frozen
+from clusterproof.event_names import shown_event
 from clusterproof.wording import capitalized
 
 
@@ -156,6 +157,8 @@ _OF_THE_INPUT = {
     LimitKind.ONLY_NODE: "you cannot lose your only {detail}",
 }
 """The kinds that hold for a whole input, each with its few words on the first screen."""
+_OF_AN_EVENT = (LimitKind.UNSEARCHED_EVENT, LimitKind.ONLY_SIMULATED, LimitKind.NO_SEARCH, LimitKind.IMPOSSIBLE_EVENT)
+"""The kinds whose detail is the name of an event."""
 
 
 @frozen
@@ -198,7 +201,8 @@ class Limit:
         return self._completed(self.kind.sentence)
 
     def _completed(self, text: str) -> str:
-        sentences = [f"{text.format(about=self.about, detail=self.detail)}.", self.advice, self.annotation_advice]
+        detail = shown_event(self.detail) if self.kind in _OF_AN_EVENT else self.detail
+        sentences = [f"{text.format(about=self.about, detail=detail)}.", self.advice, self.annotation_advice]
         if self.others:
             sentences.append(f"The same applies to {self.others}.")
         return " ".join(filter(None, sentences))

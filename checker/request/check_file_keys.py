@@ -2,12 +2,13 @@
 
 from __future__ import annotations
 
-from collections.abc import Callable, Iterable, Mapping
+from collections.abc import Callable, Collection, Mapping
 from typing import Any, get_args
 
 from clusterproof.checker.request.bound_keys import BOUNDS, Schema
 from clusterproof.checker.request.request import ALL_EVENTS, RECOVERY
 from clusterproof.data_classes import frozen
+from clusterproof.event_names import shown_events
 
 OWN_FILES = ("clusterproof.yaml", "clusterproof.yml")
 """The names of the check file that speaks for its folder. It is never a manifest."""
@@ -204,13 +205,18 @@ ENVIRONMENT = tuple(name for name in KEYS if name not in ("environments", "targe
 """The keys of an environment."""
 
 
-def check_file_schema(settings: Mapping[str, str], events: Iterable[str], drill_events: Iterable[str]) -> Schema:
+def _with_both_names(events: Collection[str]) -> list[str]:
+    """An editor offers the first names first, and must not mark a file that has an old one."""
+    return [*dict.fromkeys((*shown_events(events), *events))]
+
+
+def check_file_schema(settings: Mapping[str, str], events: Collection[str], drill_events: Collection[str]) -> Schema:
     """The JSON Schema of check files. settings: the meaning of each."""
     properties = _described(KEYS)
     known = {key: {"description": meaning, **SCALAR} for key, meaning in settings.items()}
     properties["scope"] |= {"type": ["object", "null"], "properties": known, "additionalProperties": SCALAR}
-    properties["events"] |= _one_or_more({"enum": [ALL_EVENTS, *events]})
-    properties["drill"]["properties"]["events"] |= _one_or_more({"enum": [*drill_events]})
+    properties["events"] |= _one_or_more({"enum": [ALL_EVENTS, *_with_both_names(events)]})
+    properties["drill"]["properties"]["events"] |= _one_or_more({"enum": _with_both_names(drill_events)})
     return {
         "$schema": "http://json-schema.org/draft-07/schema#",
         "title": "Check file of clusterproof",

@@ -22,6 +22,7 @@ from clusterproof.checker.search.shared.memory import parse_bytes
 from clusterproof.claims import Property
 from clusterproof.components import unbounded
 from clusterproof.data_classes import frozen
+from clusterproof.event_names import stored_events
 from clusterproof.system import Bounds
 from clusterproof.wording import dashed
 
@@ -97,7 +98,7 @@ class ActionChoice:
 class DrillChoice:
     """The settings of a drill, as the user wrote them."""
 
-    events: tuple[str, ...] = ()
+    events: tuple[str, ...] = field(default=(), converter=stored_events)
     """The events to run; empty for the default ones."""
     has_all_events: bool = False
     """Whether the user asks for the default events, even if a check file names others."""
@@ -168,7 +169,7 @@ class Request:
     """The values to mask in `texts`. Reading the manifests adds them, also for all copies of this request."""
     cluster: str = ""
     """The configuration of a kind cluster."""
-    events: tuple[str, ...] = ()
+    events: tuple[str, ...] = field(default=(), converter=stored_events)
     """The events that `check`, `explore` and tests try, each alone. A drill has its own."""
     faults: Mapping[str, FaultChoice] = Factory(dict)
     actions: tuple[ActionChoice, ...] = ()
@@ -382,9 +383,8 @@ def _merged_drills(first: DrillChoice | None, over: DrillChoice | None) -> Drill
 
 def _is_overridden(name: str, over: Request) -> bool:
     section, _, key = name.partition(".")
-    given = {"faults": over.faults, "scope": over.settings, "properties": over.properties, "target": over.target}
-    inside = {**given, "events": over.events}.get(section, ())
-    return bool(inside) if section in ("events", "properties", "target") else key in inside
+    whole = {"events": over.events, "properties": over.properties, "target": over.target}
+    return bool(whole.get(section)) or key in {"faults": over.faults, "scope": over.settings}.get(section, ())
 
 
 def paths_in(request: Request) -> list[str]:

@@ -35,6 +35,7 @@ from clusterproof.checker.testing.building import InOneLine, request_from
 from clusterproof.checker.testing.failures import WIDTH, PropertyFailed, SpecWarning, folder_of_test, row
 from clusterproof.checker.testing.option_names import PAGE, with_python_arguments
 from clusterproof.data_classes import frozen
+from clusterproof.event_names import shown_event
 from clusterproof.system import System
 
 
@@ -79,7 +80,7 @@ def drill(
 
     Args:
         manifests, settings, needs, namespace, nodes, cluster, beside: as for `system_from`.
-        events: the only events, such as "rollout", "upgrade" and "worker-lost"; default: "all".
+        events: the only events, such as "rollout", "drain" and "worker-lost"; default: "all".
         accept: the accepted outages, such as "worker-lost<=60s". One for an unknown object gives a SpecWarning.
         fixes: whether to search for the changes that help, which takes several times as long.
         allow_findings: whether to return all findings instead of failing. A missing answer still fails.
@@ -123,7 +124,7 @@ def _findings(plan: DrillPlan, out: FilePath, *, fixes: bool, allow_findings: bo
         raise PropertyFailed("\n".join(["", report, *_saved(plan, result, folder_of_test(out))]))
     answered = {each.name for each in result.answers if each.state != "not checked"}
     if idle := [name for name in plan.facts.choice.events if name not in answered]:
-        raise PropertyFailed(f"nothing was checked for {idle[0]}: the event cannot happen in this cluster")
+        raise PropertyFailed(f"nothing was checked for {shown_event(idle[0])}: the event cannot happen in this cluster")
     for note in result.notes:
         if note.rule == idle_acceptance.name:
             warnings.warn(says(note), SpecWarning, stacklevel=3)

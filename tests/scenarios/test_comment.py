@@ -233,7 +233,7 @@ def test_an_open_cell_of_a_passing_drill_is_news(commented: Commented, monkeypat
     monkeypatch.setattr("clusterproof.checker.k8s.drill.change.run.since_version", with_open_cell)
     code, text = commented(WEB, {"k8s/web.yaml": as_text(app("web", {"image": "web:2"}))})
 
-    assert (code, "No answer for 1 cell, such as worker-lost" in text) == (1, True)
+    assert (code, "1 answer is missing, such as worker-lost" in text) == (1, True)
 
 
 def test_a_simulated_cell_is_no_news(commented: Commented, monkeypatch: pytest.MonkeyPatch) -> None:

@@ -47,6 +47,7 @@ class Event:
     """One thing that may happen to a cluster."""
 
     name: str
+    """The name for programs. Print `shown_event` of it."""
     kind: Kind
     heading: tuple[str, str]
     """Two short lines for its column."""
@@ -172,8 +173,8 @@ EVENTS: tuple[Event, ...] = (
     Event(
         name="worker-lost-after-upgrade",
         kind=Kind.WORKER_LOSS,
-        heading=("node lost", "after upgrade"),
-        says="a node is lost right after an upgrade",
+        heading=("node lost", "after drain"),
+        says="a node is lost right after the nodes were drained",
         scripts=lambda _: [(_LOSE,)],
         strikes="worker",
         after="upgrade",
@@ -199,8 +200,8 @@ EVENTS: tuple[Event, ...] = (
     Event(
         name="upgrade-during-bad-release",
         kind=Kind.DRAIN,
-        heading=("upgrade,", "bad images"),
-        says="the nodes are upgraded while no new pod can start",
+        heading=("drain,", "bad images"),
+        says="the nodes are drained while no new pod can start",
         scripts=lambda site: [(_BREAK, *(replacement(site) or upgrade(site)))],
         compared_with=("upgrade", "bad-release"),
         may_add_harm=lambda site: any(map(workloads.has_moving_tag, site.workloads)),

@@ -6,8 +6,11 @@ from collections.abc import Iterable
 from math import inf
 from typing import Any, Literal
 
+from attrs import evolve
+
 from clusterproof.checker.reports.conclusion.reason import Reason
 from clusterproof.data_classes import frozen
+from clusterproof.event_names import shown_event
 from clusterproof.groups import grouped
 from clusterproof.limits import Limit
 from clusterproof.wording import series
@@ -106,6 +109,11 @@ class Answer:
         """What identifies it across runs."""
         return self.question, self.about, self.is_stuck
 
+    @property
+    def as_shown(self) -> Answer:
+        """The answer with the name that screens have for its event. Its key is not that of the original."""
+        return evolve(self, name=shown_event(self.name) if self.event else self.name, after=shown_event(self.after))
+
     def __str__(self) -> str:
         name = f"{self.name}[{self.about}]" if self.about else self.name
         return f"{name} after {self.after}" if self.after else name
@@ -140,6 +148,11 @@ class Alert:
     def first(self) -> Answer:
         """The worst finding, which represents the others."""
         return self.findings[0]
+
+    @property
+    def as_shown(self) -> Alert:
+        """The alert with the names that screens have for its events."""
+        return Alert(findings=tuple(each.as_shown for each in self.findings))
 
     @property
     def is_weakness(self) -> bool:

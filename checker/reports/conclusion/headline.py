@@ -11,6 +11,7 @@ from clusterproof.checker.reports.conclusion.report_data import ReportData
 from clusterproof.checker.reports.diagnostics.diagnostic import Diagnostic, Level
 from clusterproof.checker.request.omissions import unread_count
 from clusterproof.checker.results.cell import COMBINED, LIMITED, NONE_FOUND, NOT_ASKED, SIMULATED, UNCHANGED, EventCell
+from clusterproof.event_names import shown_event
 from clusterproof.wording import counted, paragraph, series
 
 MAX_EVENTS = 2
@@ -68,7 +69,7 @@ def _asked_cells(outcome: ReportData) -> list[EventCell]:
 
 
 def _events(outcome: ReportData) -> list[str]:
-    return [*dict.fromkeys(each.event for each in _asked_cells(outcome) if each.event != COMBINED)]
+    return [*dict.fromkeys(shown_event(each.event) for each in _asked_cells(outcome) if each.event != COMBINED)]
 
 
 def tally(outcome: ReportData) -> str:

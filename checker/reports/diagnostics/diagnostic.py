@@ -14,6 +14,7 @@ from clusterproof.checker.render.fixes import FIX
 from clusterproof.checker.reports.terminal.layout import FOR_THE_REST, Terminal, wrapped
 from clusterproof.checker.results.diff import Diff
 from clusterproof.data_classes import frozen
+from clusterproof.event_names import shown_event
 from clusterproof.wording import listed
 
 GUTTER = 5
@@ -104,7 +105,7 @@ class Diagnostic:
 
 def with_options(events: Iterable[tuple[str, str]]) -> str:
     """Events as a report calls them, each with the option that names it. events: pairs of a label and a name."""
-    return ", ".join(f"{label} (--event {name})" for label, name in dict.fromkeys(events) if name)
+    return ", ".join(f"{label} (--event {shown_event(name)})" for label, name in dict.fromkeys(events) if name)
 
 
 def events_text(events: Iterable[tuple[str, str]]) -> str:

@@ -27,6 +27,7 @@ from clusterproof.checker.results.codes import CODES, UNKNOWN_CAUSE
 from clusterproof.checker.results.diff import Diff
 from clusterproof.checker.results.result import PropertyResult
 from clusterproof.checker.results.trace import Trace
+from clusterproof.event_names import shown_events
 from clusterproof.groups import grouped
 from clusterproof.suggested_changes import SuggestedChange
 from clusterproof.wording import capitalized, counted, limited, series, some_of
@@ -43,7 +44,7 @@ def counterexample_diagnostics(outcome: ReportData) -> Iterator[Diagnostic]:
 def unrecovered_diagnostics(outcome: ReportData) -> Iterator[Diagnostic]:
     """A warning for what never recovers from an event that the user has not asked about."""
     for finding in _flaws(outcome.result.unrecovered):
-        events = [*dict.fromkeys(event for trace in finding.traces for event in trace.events)]
+        events = shown_events(dict.fromkeys(event for trace in finding.traces for event in trace.events))
         title = (
             f"{some_of(finding.objects)} did not recover in a simulation of the event {series(events, 'or')}. "
             f"To fail on that, add {' '.join(f'--event {each}' for each in events)}."
@@ -98,7 +99,8 @@ def _of_flaw(finding: Finding, answers: Sequence[Answer], outcome: ReportData) -
 
 def _title(finding: Finding, answers: Sequence[Answer], code: str) -> str:
     """The cause of a failure to recover, or else the properties. Then come the objects and the events."""
-    events = [*dict.fromkeys("combined events" if e.after == COMBINED else e.after for e in answers if e.after)]
+    columns = shown_events(dict.fromkeys(each.after for each in answers if each.after))
+    events = ["combined events" if each == COMBINED else each for each in columns]
     objects = some_of(dict.fromkeys(each.about for each in answers) if events else finding.objects)
     if events:
         objects += f", after {series(events, 'or')}" if finding.traces[0].events else ", even without an event"

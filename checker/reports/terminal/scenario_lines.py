@@ -8,6 +8,7 @@ from collections.abc import Collection, Iterator
 from clusterproof.checker.results.result import CheckResult
 from clusterproof.checker.results.scenarios import PlayedScenarios, Skipped
 from clusterproof.checker.results.verdict import Verdict
+from clusterproof.event_names import shown_event
 from clusterproof.groups import grouped
 from clusterproof.wording import counted, series, some_of
 
@@ -26,7 +27,7 @@ def scenario_lines(result: CheckResult) -> Iterator[str]:
     if result.coverage is None and played.runs:
         yield _beside_proofs(played)
     elif result.coverage is not None and played and not result.traces:
-        yield _overlaps(played.overlapped)
+        yield _overlaps({_as_shown(*pair) for pair in played.overlapped})
     yield from skipped_scenarios(result)
 
 
@@ -44,6 +45,12 @@ def _beside_proofs(played: PlayedScenarios) -> str:
     if special := [f"{count:,} {words}" for count, words in kinds if count]:
         return f"{line}, including {series(special)}"
     return line
+
+
+def _as_shown(first: str, second: str) -> tuple[str, str]:
+    """The names of a pair stay in alphabetical order."""
+    names = shown_event(first), shown_event(second)
+    return min(names), max(names)
 
 
 def _overlaps(pairs: Collection[tuple[str, str]]) -> str:

@@ -38,7 +38,7 @@ eviction-refused:
       kind: PodDisruptionBudget
       metadata: {name: web}
       spec: {selector: {matchLabels: {app: web}}, minAvailable: 2}
-  options: --event upgrade
+  options: --event drain
 multi-attach:
   workload: &one-replica {spec: {replicas: 1}}
   pod: &volume {volumes: [{name: data, persistentVolumeClaim: {claimName: data}}]}
@@ -335,7 +335,7 @@ hindered-now:
       ---
       {apiVersion: policy/v1, kind: PodDisruptionBudget, metadata: {name: db}, spec: {minAvailable: 1,
         selector: {matchLabels: {app: db}}}}
-  options: --nodes k8s/cluster.txt --event upgrade
+  options: --nodes k8s/cluster.txt --event drain
 needed-server:
   explanation: A control-plane node that takes pods is lost only if the other ones keep a quorum.
   dump: true
@@ -676,8 +676,8 @@ reset-replicas:
   container: *cpu
   objects: [*hpa]
 drain-pace:
-  explanation: The Service survives an upgrade only because the drill drains one node at a time.
-  options: --event upgrade
+  explanation: The Service survives only because the drill drains one node at a time.
+  options: --event drain
 
 # --- rules about the input
 

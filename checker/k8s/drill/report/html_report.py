@@ -26,6 +26,7 @@ from clusterproof.checker.reports.diagnostics.change_diffs import snippet_of
 from clusterproof.checker.reports.files.cluster_run import picture_state
 from clusterproof.checker.request.command_lines import command_of
 from clusterproof.checker.request.request import Request
+from clusterproof.event_names import shown_event
 
 _COLOURS: Mapping[Level, Colour] = {
     "ok": "good",
@@ -81,7 +82,7 @@ def _story(result: DrillResult, name: str, row: ServiceResult, event: Event, ask
         title=outage_text(name, event, outcome.facts[0]),
         frames=frames,
         facts=tuple((heading, (text,)) for heading, text in facts if text),
-        replay=command_of(asked, "drill", "--event", event.name, "-v"),
+        replay=command_of(asked, "drill", "--event", shown_event(event.name), "-v"),
         shown=len(frames) - 1 if outcome.grade is Grade.UNFINISHED else frames.index(max(frames, key=_badness)),
     )
 

@@ -27,7 +27,7 @@ def legend(rows: Sequence[ServiceResult], cells: Sequence[Outcome]) -> list[str]
         "STAYS DOWN: until you act.": Grade.NEVER in grades,
         "errors: only some requests fail.": False in partly,
         "errors stay: some fail until you act.": True in partly,
-        "STUCK: the rollout or upgrade never ends.": Grade.UNFINISHED in grades,
+        "STUCK: the rollout or drain never ends.": Grade.UNFINISHED in grades,
         "-: cannot happen, or is not simulated.": Grade.NOT_POSSIBLE in grades,
         f"?: no answer ({'; '.join(unknown)}).": Grade.NO_ANSWER in grades,
         "*: it may also fail with a Service that it probably calls.": any(

@@ -28,7 +28,7 @@ def _hit_by_two_faults(facts: Facts, name: str) -> Iterator[Note]:
 
 @warning(
     "With the tag latest, a bad release also breaks the pods that replace evicted ones",
-    "With the tag latest or none, a bad image during a cluster upgrade takes down {0}."
+    "With the tag latest or none, a bad image during a drain of the nodes takes down {0}."
     "[[ {others:#other workload} {others:has|have} such a tag, too.]]",
     "Pin the tag.",
 )

@@ -12,6 +12,7 @@ from clusterproof.checker.k8s.recovery.searches.large_searches import can_be_sim
 from clusterproof.checker.reports.terminal.progress import ProgressLine
 from clusterproof.checker.search.shared.search_options import Progress
 from clusterproof.data_classes import define
+from clusterproof.event_names import shown_event
 from clusterproof.models.kubernetes.couplings import couplings
 from clusterproof.system import Bounds
 from clusterproof.wording import some_of
@@ -40,7 +41,7 @@ class LongSearches:
 def _sentences(search: EventSearch, *, has_failed: bool) -> Iterator[str]:
     group, question = search.group, search.question
     has_passed = search.is_simulated and not (has_failed or search.refuted) and can_be_simulated(search.plan.request)
-    yield f"The search of the event {question.event} for {some_of(group.rows(question))} is large."
+    yield f"The search of the event {shown_event(question.event)} for {some_of(group.rows(question))} is large."
     if has_passed:
         yield "Its simulations have passed, which is not a proof."
     if search.why_joined:
