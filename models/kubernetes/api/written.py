@@ -83,8 +83,11 @@ class WrittenObject:
         return self._entry(path) is not None
 
     def place(self, path: str) -> Source:
-        """The file and line at which to change a field."""
-        return setter_of(self.setters, tuple(path.split("."))) or Source(self.source.file, self.line(path))
+        """The file and line at which to change a field. A chart's value that it lacks may be in an unused branch."""
+        setter = setter_of(self.setters, tuple(path.split(".")))
+        if setter is not None and (setter.is_copied or not setter.key):
+            return setter
+        return Source(self.source.file, self.line(path))
 
     def line(self, path: str) -> int:
         """The line of a field, or of its parent if it is missing."""
