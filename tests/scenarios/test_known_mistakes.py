@@ -68,4 +68,4 @@ def test_a_route_that_stays_dead_does_not_resolve(name, resolves):
     rest = [workload(), service(name, {"app": "web"})]
     text = said_of([*rest, ingress()], [*rest, with_metadata(ingress(), labels={"a": "b"})])
 
-    assert ("names resolve" in text) == resolves
+    assert ("no reference is broken" in text) == resolves

@@ -275,7 +275,7 @@ class Sweep:
         found: dict[str, float] = {}
         for name, fact, outcome in RunOutcomes(run, world).facts():
             if name in self.subjects and fact is Fact.UNKNOWN:
-                raise StepLimitError  # a step of the script waits for ever
+                raise StepLimitError  # a step of the script waits forever
             if name in self.subjects and outcome.seconds > found.get(name, 0):
                 found[name] = outcome.seconds
         return found

@@ -53,9 +53,10 @@ def test_a_tiny_limit_is_not_left_to_the_drill(tmp_path, capsys) -> None:
     assert "this check does not cover whether its pods run" in " ".join(capsys.readouterr().out.split())
 
 
-def test_the_question_says_which_disks_each_command_assumes() -> None:
+def test_the_question_assumes_the_disks_of_a_check() -> None:
     """The drill passes what `check` refutes."""
     found = drill_cells("rollout", ON_A_DISK)
 
-    assert found.code == 0
-    assert "the drill assumes a kind that does no harm here, whereas `check` assumes network disks" in found.said
+    assert (found.code, len(found.warned("disk-kind"))) == (0, 1)
+    assert "This assumes that the StorageClass fast makes network disks" in found.said
+    assert "does no harm" not in found.said

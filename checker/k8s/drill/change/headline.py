@@ -148,10 +148,10 @@ def _clauses(by_environment: Mapping[str, Tried], *, is_whole: bool) -> Iterator
     kinds = sorted({ref.kind for each in tried for ref in each.validated})
     if kinds and not any(each.may_be_refused for each in tried):
         count = len({ref for each in tried for ref in each.validated})
-        part = f"its {kinds[0]}" if count == 1 else f"the {count} objects that could be validated"
-        yield f"the API server accepts {part if any(each.unvalidated for each in tried) else 'it'}"
+        part = f" in its {kinds[0]}" if count == 1 else f" in the {count} objects that it covers"
+        yield f"offline validation finds no error{part if any(each.unvalidated for each in tried) else ''}"
     if any(each.has_names for each in tried) and not any(each.may_lose_names for each in tried):
-        yield "its names resolve"
+        yield "no reference is broken"
     rollouts = [one for each in tried for one in each.rollouts]
     doubtful = {each.workload.name for each in rollouts if not each.completes}
     if names := [*dict.fromkeys(each.workload.name for each in rollouts if each.workload.name not in doubtful)]:

@@ -241,7 +241,7 @@ lost-host:
         <<: *ingress
         spec: {rules: [{host: web.example.com, http: {paths: [{path: /, pathType: Prefix, backend: *backend}]}}]}
 no-way-back:
-  explanation: The API server accepts the change but not its revert, as for a PVC that grows.
+  explanation: The API server would refuse to revert the change, as for a PVC that grows.
   before: {objects: [*settings]}
   objects: [{<<: *settings, immutable: true}]
 lost-data:
@@ -317,7 +317,7 @@ other-workloads:
       status: {phase: Running}
   options: --nodes k8s/cluster.txt
 hindered-now:
-  explanation: A dump in --nodes has a budget that blocks the drain, or a server that is down and that new pods need.
+  explanation: A dump in --nodes has a PodDisruptionBudget that blocks the drain, or a server that is down and that new pods need.
   files:
     cluster.txt: |
       {apiVersion: v1, kind: Node, metadata: {name: n1}}

@@ -54,7 +54,7 @@ def drain_command(drain: Drain, context: str) -> str:
 
 
 def _timeout_minutes(drain: Drain) -> int:
-    """Without a timeout, kubectl waits for ever for a pod that does not start."""
+    """Without a timeout, kubectl waits forever for a pod that does not start."""
     seconds = drain.max_seconds or sum(each.stop_seconds for each in drain.pods)
     turns = max([1, *(each.turn for each in drain.pods)])
     return ceil(seconds / 60) + turns * SPARE_MINUTES

@@ -40,9 +40,9 @@ def _upgrades(facts: Facts) -> Iterator[tuple[ServiceResult, Outcome]]:
 @warning(
     "A PodDisruptionBudget allows no eviction right now",
     {
-        "": "The PodDisruptionBudget {0} allows no eviction now "
-        "({healthy} of {expected:#pod} healthy, {needed} needed).[[ A drain of {nodes} waits.]]",
-        "failure": "The PodDisruptionBudget {0} allows no eviction now: {failure}.[[ A drain of {nodes} waits.]]",
+        "": "PodDisruptionBudget {0} allows no eviction now ({healthy} of {expected:#pod} healthy, {needed} needed)."
+        "[[ A drain of {nodes} waits.]]",
+        "failure": "PodDisruptionBudget {0} allows no eviction now: {failure}.[[ A drain of {nodes} waits.]]",
     },
     comes_first=True,
 )

@@ -50,14 +50,15 @@ def _feared(facts: Facts, kind: str) -> Iterator[Note]:
 @question(
     "An outage depends on the kind of a volume",
     {
-        "": "Does the StorageClass {1} make zonal disks? Then {0} can go down or get stuck ({events}).",
-        "stuck": "Does the StorageClass {1} make network disks? Then a rollout of {0} can hang on Multi-Attach, "
-        "unless {0:it uses|they use} the strategy Recreate.",
-        "shared": "Does the StorageClass {1} make network disks? Then {0} can hang on Multi-Attach, "
-        "because pods on different nodes share a claim.",
+        "": "{0} can go down or get stuck ({events}). "
+        "This assumes that the StorageClass {1} makes network disks, each in one zone.",
+        "stuck": "A rollout of {0} can hang on Multi-Attach, unless {0:it uses|they use} the strategy Recreate. "
+        "This assumes that the StorageClass {1} makes network disks.",
+        "shared": "{0} can hang on Multi-Attach, because pods on different nodes share a claim. "
+        "This assumes that the StorageClass {1} makes network disks.",
     },
     "Write {setting} in clusterproof.yaml, or local, regional, network or shared. "
-    "Until then, the drill assumes a kind that does no harm here, whereas `check` assumes network disks.",
+    "Until then, this does not fail the drill.",
 )
 def disk_kind(facts: Facts) -> Iterator[Note]:
     """The outage is gone with a local disk or with a shared file system."""

@@ -68,8 +68,8 @@ def preempting_scale_up(facts: Facts) -> Iterator[Note]:
     "A node runs out of memory after an event",
     {
         "": "When {event}, {node} runs out of memory and evicts {0}[[ {times:once|again and again}]], "
-        "whatever its PodDisruptionBudget says: a pod uses {use:bytes} and requests {request:bytes}.",
-        "covered": "When {event}, {node} runs out of memory and evicts {0}, whatever its PodDisruptionBudget says: "
+        "despite any PodDisruptionBudget: a pod uses {use:bytes} and requests {request:bytes}.",
+        "covered": "When {event}, {node} runs out of memory and evicts {0}, despite any PodDisruptionBudget: "
         "other pods use more than they request.",
     },
     {"": "Request {enough:bytes}."},

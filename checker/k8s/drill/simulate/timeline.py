@@ -32,7 +32,7 @@ class Span:
 
 @frozen
 class Timeline:
-    """Each availability with the second from which it holds. The last one holds for ever."""
+    """Each availability with the second from which it holds. The last one holds forever."""
 
     changes: tuple[tuple[int, Availability], ...]
 

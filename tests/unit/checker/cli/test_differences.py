@@ -125,7 +125,8 @@ def test_the_headline_for_a_new_image(change: Callable[..., Any]) -> None:
     """It says what was simulated, and what was not."""
     _, text, _ = change([WEB, SERVICE], [workload(container={"image": "main:2"}), SERVICE])
 
-    assert text.startswith("The change renders, the API server accepts it, its names resolve, and web rolls out. Not")
+    said = "The change renders, offline validation finds no error, no reference is broken, and web rolls out. Not"
+    assert text.startswith(said)
 
 
 @pytest.mark.slow
