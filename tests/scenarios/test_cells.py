@@ -21,6 +21,7 @@ from clusterproof.checker.k8s.recovery import proving
 from clusterproof.checker.k8s.recovery.searches.event_search import EventSearch
 from clusterproof.checker.pytest_plugin import check_files
 from clusterproof.checker.results.stop_reason import states_bound
+from clusterproof.event_names import shown_event
 from clusterproof.testing import PropertyFailed, SpecWarning, check, system_from
 
 pytestmark = pytest.mark.slow
@@ -105,9 +106,10 @@ def assert_outputs_show(found, words):
     for element, cells in (("failure", new), ("error", undecided)):
         assert cells_in(" ".join(each.get("name") for each in cases if each.find(element) is not None)) == cells
     assert cells_in(" ".join(each["message"]["text"] for each in alerts)) == new
-    assert cells_in(" ".join(re.findall("(?m)^::error.*", found.err))) == new
+    shown = {(name, shown_event(event)) for name, event in new}
+    assert cells_in(" ".join(re.findall("(?m)^::error.*", found.err))) == shown
     titles = re.findall(r"(?m)^\*\*error.*: (Deployment/.*), after (.*)\.\*\*", Path("out.md").read_text())
-    assert {cell for names, events in titles for cell in product(names.split(" and "), events.split(" or "))} == new
+    assert {cell for names, events in titles for cell in product(names.split(" and "), events.split(" or "))} == shown
     assert not (new and "Nothing changed" in found.out)
 
 

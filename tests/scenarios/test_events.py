@@ -137,7 +137,7 @@ def test_a_broken_placement_blames_no_event(monkeypatch):
 
     first, second = (each["title"] for each in found.data["diagnostics"])
     assert found.diagnostics == [("error", "missing-replicas"), ("error", "multi-attach")]
-    assert [word in first for word in ("Deployment/web", "rollout", "upgrade")] == [True, False, False]
+    assert [word in first for word in ("Deployment/web", "rollout", "drain")] == [True, False, False]
     assert "Deployment/db" in second
 
 

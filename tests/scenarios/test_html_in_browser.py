@@ -66,7 +66,7 @@ def test_a_cell_leads_to_its_picture(tmp_path: Path, capsys: pytest.CaptureFixtu
 
     text, _, drawn = shown(page.as_uri(), tmp_path / "profile").partition("DRAWN")
 
-    assert text.index("upgrade Deployment/cart REFUTED Deployment/till REFUTED") < text.index("What can go wrong")
+    assert text.index("drain Deployment/cart REFUTED Deployment/till REFUTED") < text.index("What can go wrong")
     assert "till-a" in drawn
     assert "cart-a" not in drawn
 

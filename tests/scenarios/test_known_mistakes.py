@@ -54,11 +54,11 @@ def test_a_moved_mistake_is_not_gone(path, is_gone):
 @pytest.mark.slow
 @pytest.mark.parametrize(("user", "is_valid"), [("65534", False), (65534, True)])
 def test_an_object_that_stays_invalid_is_not_accepted(user, is_valid):
-    """Only a repair that works is said to be accepted and to roll out."""
+    """Only a repair that works is said to be valid and to roll out."""
     old, new = ([workload(pod={"securityContext": {"runAsUser": each}}), service()] for each in ("nobody", user))
     text = said_of(old, new)
 
-    assert ("accepts" in text, "rolls out" in text) == (is_valid, is_valid)
+    assert ("finds no error" in text, "rolls out" in text) == (is_valid, is_valid)
 
 
 @pytest.mark.slow

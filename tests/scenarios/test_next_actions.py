@@ -17,6 +17,7 @@ from clusterproof.checker.k8s.events.catalogue import EVENTS
 from clusterproof.checker.k8s.overlaps import pairs
 from clusterproof.checker.reports.terminal import wait_advice
 from clusterproof.checker.repository.fixes.diffs import FIRST_STEP, SECOND_STEP
+from clusterproof.event_names import shown_event, shown_events
 
 pytestmark = [pytest.mark.slow, pytest.mark.usefixtures("in_empty_folder")]
 
@@ -40,12 +41,12 @@ def test_a_drill_has_the_names_of_the_events_that_it_shows() -> None:
 
     assert event_names(said) == event_names(Path("a.md").read_text()) != []
     assert "node unreachable (--event worker-lost)" in said
-    assert {*event_names(Path("a.html").read_text())} == {"upgrade", "worker-lost", "rollout"}
+    assert {*event_names(Path("a.html").read_text())} == {"drain", "worker-lost", "rollout"}
 
 
 def test_a_drill_takes_each_name_that_it_shows() -> None:
     """All events can be named, and -v then shows exactly those names."""
-    names = [each.name for each in EVENTS]
+    names = [shown_event(each.name) for each in EVENTS]
 
     ran = run_on(f"drill -v --event={' --event='.join(names)}", app())
 
@@ -56,7 +57,7 @@ def test_overlaps_have_the_names_of_their_events() -> None:
     """The screen and the page have the names of the drill's events."""
     said = run_on("explore --overlaps --examples=1 --html=a.html", app()).screen
 
-    assert event_names(said) == event_names(Path("a.html").read_text()) == [*pairs.EVENTS]
+    assert event_names(said) == event_names(Path("a.html").read_text()) == [*shown_events(pairs.EVENTS)]
     assert {*pairs.EVENTS} <= {each.name for each in EVENTS}
 
 

@@ -200,7 +200,7 @@ EVENTS: tuple[Event, ...] = (
     Event(
         name="upgrade-during-bad-release",
         kind=Kind.DRAIN,
-        heading=("drain,", "bad images"),
+        heading=("drain with", "bad images"),
         says="the nodes are drained while no new pod can start",
         scripts=lambda site: [(_BREAK, *(replacement(site) or upgrade(site)))],
         compared_with=("upgrade", "bad-release"),

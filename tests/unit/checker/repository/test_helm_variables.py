@@ -96,3 +96,14 @@ def test_a_fallback_is_not_the_value_to_change() -> None:
 def test_a_field_with_two_possible_values_points_to_the_template(text: str) -> None:
     """Equal values do not tell which of them was used."""
     assert place(read(with_template(text)), "web", replicas=2).startswith("shop/templates/web.yaml:")
+
+
+@needs_helm
+@pytest.mark.parametrize(("is_on", "file"), [("true", "shop/values.yaml"), ("false", "shop/templates/web.yaml")])
+def test_a_value_in_a_branch_that_is_off_is_not_the_place_of_a_field(is_on: str, file: str) -> None:
+    """Changing it would have no effect."""
+    text = workload("web", "{{ $other.replicas }}\n  {{- end }}")
+    files = with_template(text.replace("  replicas:", f"  {{{{- if {is_on} }}}}\n  replicas:", 1))
+    [written] = (each for each in read(files).written if each.kind == "Deployment")
+
+    assert written.place("spec.replicas").file == file
