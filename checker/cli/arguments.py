@@ -413,7 +413,7 @@ def _add_result_options(parser: argparse.ArgumentParser, *, has_from: bool) -> N
         default="auto",
         help="check the manifests again with the proposed fixes; default: auto, as far as that is quick",
     )
-    add_finding_options(what, "web:upgrade or web:multi-attach", has_from=has_from)
+    add_finding_options(what, "web:drain or web:multi-attach", has_from=has_from)
     add_list(what, "--explain", "CODE", "explain the code of a finding, such as multi-attach, and check nothing")
     what.add_argument("--out", metavar="DIR", help="save a trace and a picture of each counterexample in this folder")
     what.add_argument("--strict", action="store_true", help="exit code 3 for most warnings, and for some caveats")

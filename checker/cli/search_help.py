@@ -9,6 +9,7 @@ from typing import NoReturn
 
 from clusterproof.checker.cli import help_texts
 from clusterproof.data_classes import frozen
+from clusterproof.event_names import shown_event, shown_events
 from clusterproof.wording import aligned
 
 WIDTH = 100
@@ -97,13 +98,13 @@ def _event_names(texts: SearchHelp) -> str:
     from clusterproof.checker.k8s.events.catalogue import CHECKED_EVENTS, EVENTS  # it loads the model
 
     names = [event.name for event in EVENTS] if texts.is_drill else CHECKED_EVENTS
-    return "events:\n" + _wrapped("  ", ", ".join(names))
+    return "events:\n" + _wrapped("  ", ", ".join(shown_events(names)))
 
 
 def _drilled_events() -> str:
     from clusterproof.checker.k8s.events.catalogue import EVENTS  # it loads the model
 
-    lines = aligned([(event.name, event.says) for event in EVENTS])
+    lines = aligned([(shown_event(event.name), event.says) for event in EVENTS])
     return "".join(["events:\n", *(f"  {line}\n" for line in lines)])
 
 
