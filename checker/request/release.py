@@ -7,8 +7,14 @@ that their release built. A change to that cluster asks for `request.release`, a
 from __future__ import annotations
 
 from enum import IntEnum
+from typing import TYPE_CHECKING
+
+from attrs import evolve
 
 from clusterproof.checker.render.itf_reading import Reader, TraceFileError
+
+if TYPE_CHECKING:
+    from clusterproof.checker.repository.workspace import Settings
 
 
 class Release(IntEnum):
@@ -66,6 +72,11 @@ NEWEST_MODEL = [*MODELS][-1]
 
 _SWITCHES = (("older", Release.V0_1), ("as_in_0_3", Release.V0_3), ("as_in_0_4", Release.V0_4))
 """The keys by which traces up to 0.5 say that they are older. A trace without such a key is older than that key."""
+
+
+def guessing_as(release: Release, settings: Settings) -> Settings:
+    """The settings with which a folder gives the objects that it gave in a release."""
+    return evolve(settings, guesses_as_in_0_6=release <= Release.V0_6, guesses_as_in_0_8=release <= Release.V0_8)
 
 
 def release_of_trace(request: Reader) -> Release:

@@ -9,7 +9,7 @@ from contextlib import closing
 from functools import cached_property, partial
 from pathlib import Path
 
-from attrs import Factory, evolve
+from attrs import Factory
 
 from clusterproof.checker.repository.deployed import Deployed, deployed_of
 from clusterproof.checker.repository.environments import rank
@@ -41,7 +41,6 @@ from clusterproof.checker.repository.units import (
 )
 from clusterproof.checker.repository.variants import WORKLOADS
 from clusterproof.checker.repository.workspace import Settings, Workspace
-from clusterproof.checker.request.release import NEWEST, Release
 from clusterproof.data_classes import define
 from clusterproof.models.kubernetes.api import Source
 from clusterproof.models.kubernetes.manifests.errors import ManifestError
@@ -53,18 +52,14 @@ from clusterproof.wording import listed
 _WORKLOAD = re.compile(rf"^kind: *[\"']?({'|'.join(sorted(WORKLOADS))})\b", re.MULTILINE)
 
 
-def guessing_as(release: Release, settings: Settings) -> Settings:
-    """The settings with which a folder gives what it gave in a release, as a stored trace needs it."""
-    return evolve(settings, guesses_as_in_0_6=release <= Release.V0_6, guesses_as_in_0_8=release <= Release.V0_8)
-
-
-def folders_among(paths: Iterable[str], namespace: str, release: Release = NEWEST) -> dict[str, Deployed]:
-    """Read the folders among some paths without any program, as a release guesses them. Raises ManifestError."""
+def folders_among(paths: Iterable[str], settings: Settings) -> dict[str, Deployed]:
+    """Read the folders among some paths without any program. Raises ManifestError."""
+    assert not settings.programs
     found: dict[str, Deployed] = {}
     for name in paths:
         path = Path(name)
         if is_directory(path):
-            found[name] = read_folder(path, guessing_as(release, Settings(namespace=namespace)))
+            found[name] = read_folder(path, settings)
         elif path.name in NAMES:
             raise ManifestError(name, 1, "file", f"is a kustomization; write -k {path.parent}")
     return found

@@ -32,6 +32,7 @@ def load_manifests(
     schemas has no effect; `load_objects` explains the other arguments.
     """
     from clusterproof.checker.repository.guessing.search import folders_among  # noqa: PLC0415  (a higher layer)
+    from clusterproof.checker.repository.workspace import Settings  # noqa: PLC0415
 
-    folders = folders_among((each for each in map(str, paths) if each not in texts), namespace)
+    folders = folders_among((each for each in map(str, paths) if each not in texts), Settings(namespace=namespace))
     return load_objects(paths, custom, namespace, texts, folders={name: f.contents for name, f in folders.items()})
