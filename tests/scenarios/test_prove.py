@@ -4,6 +4,7 @@ from __future__ import annotations
 
 import io
 import shlex
+import shutil
 import subprocess
 import sys
 from pathlib import Path
@@ -180,6 +181,7 @@ def test_wrong_paths_get_one_line(words, says):
     assert says in ran.err
 
 
+RANDOM = "{{ randAlphaNum 16 }}"
 HANGS = as_text(workload(replicas=1), quota({"pods": 1}))
 NEW_IMAGE = as_text(workload("web", {"image": "web:2"}, replicas=1), quota({"pods": 1}))
 
@@ -190,11 +192,13 @@ NEW_IMAGE = as_text(workload("web", {"image": "web:2"}, replicas=1), quota({"pod
     [
         (NEW_IMAGE, "", 1),
         (NEW_IMAGE, "--event container-crash", 1),
+        (NEW_IMAGE, "--event rollout --property replicas-converge", 1),
+        (as_text(workload("web", pod={"restartPolicy": "Always"}, replicas=1), quota({"pods": 1})), "", 0),
         (NEW_IMAGE, "--accept web:rollout", 0),
         (as_text(workload("web", {"image": "web:2"}, replicas=1), quota({"pods": 2})), "", 0),
         (as_text(with_metadata(workload(replicas=1), labels={"team": "a"}), quota({"pods": 1})), "", 0),
     ],
-    ids=["hangs", "other event", "accepted", "mended", "no rollout"],
+    ids=["hangs", "other event", "named property", "written default", "accepted", "mended", "no rollout"],
 )
 def test_a_change_answers_for_the_rollout_that_it_starts(new, words, code):
     """An old flaw fails the change only if a new pod template runs into it."""
@@ -204,6 +208,28 @@ def test_a_change_answers_for_the_rollout_that_it_starts(new, words, code):
 
     assert ran.code == code
     assert len(ran.details("why now")) == code
+
+
+@pytest.mark.slow
+@pytest.mark.skipif(not shutil.which("helm"), reason="needs helm on the PATH")
+@pytest.mark.parametrize(("value", "password", "code"), [("b", "fixed", 1), ("a", "fixed", 0), ("b", RANDOM, 0)])
+def test_a_random_annotation_rolls_out_with_its_release(value, password, code):
+    """It starts no rollout if nothing changes, or if it may be the checksum of a password that the cluster keeps."""
+    web = workload(replicas=1)
+    web["spec"]["template"]["metadata"]["annotations"] = {"roll": RANDOM}
+    objects = [web, quota({"pods": 1})]
+    objects += [
+        thing("Secret", "s", stringData={"a": password}),
+        thing("ConfigMap", "m", data={"a": "{{ .Values.a }}"}),
+    ]
+    write(web__Chart="{apiVersion: v2, name: web, version: 1.0.0}", web__templates__all=as_text(*objects))
+    write(web__values="a: a")
+    git = "git -c user.name=a -c user.email=a@example.com"
+    for words in ("init -q", "add .", "commit -qm start"):
+        subprocess.run(f"{git} {words}".split(), check=True)
+    write(web__values=f"a: {value}")
+
+    assert prove("web --from HEAD --event rollout").code == code
 
 
 @pytest.mark.slow
@@ -223,7 +249,7 @@ def test_other_old_flaws_stay_known():
     write(old=as_text(WEB, BLOCKING, *neighbour))
     write(new=as_text(app("web", {"image": "web:2"}, replicas=1), BLOCKING, *neighbour))
 
-    for words in ("", "--event upgrade"):
+    for words in ("", "--event drain"):
         ran = prove(f"new.yaml --from old.yaml {words}")
 
         assert (ran.code, {key for key, word in ran.shown.items() if word not in ("unchanged", "-")}) == (0, {ROLLOUT})
@@ -256,22 +282,24 @@ def test_check_leads_to_prove():
     ("objects", "words", "claims"),
     [
         ([WEB], "", ["PROVED:", "converge", "survive"]),
-        ([WEB], "--event rollout", ["PROVED:", "converge"]),
+        ([WEB], "--event rollout", ["you named:", "converge"]),
+        ([WEB], "--part 1/2", []),
+        ([app("web", {"image": "web:2"}, replicas=1)], "--from old.yaml", []),
         ([workload(kind="StatefulSet", replicas=1)], "--event worker-lost", ["with caveats:", "converge"]),
         (
             [WEB, BLOCKING, app("cart", replicas=1)],
-            "--accept web:upgrade",
+            "--accept web:drain",
             ["1 of 2 workloads:", "converge", "survive"],
         ),
-        ([WEB, BLOCKING], "--accept web:upgrade", []),
+        ([WEB, BLOCKING], "--accept web:drain", []),
         ([WEB, BLOCKING], "", []),
     ],
 )
 def test_a_passing_report_claims_only_what_is_proved(objects, words, claims):
     """The second line names an invariant only if it was asked, and counts the workloads that have all their proofs."""
-    write(app=as_text(*objects))
+    write(app=as_text(*objects), old=WEB)
 
-    second = prove(words).out.splitlines()[1]
+    second = prove(f"app.yaml {words}").out.splitlines()[1]
 
-    known = ("PROVED:", "with caveats:", "1 of 2 workloads:", "converge", "survive")
+    known = ("PROVED:", "you named:", "with caveats:", "1 of 2 workloads:", "converge", "survive")
     assert [each for each in known if each in second and second.startswith("PROVED")] == claims

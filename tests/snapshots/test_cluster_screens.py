@@ -101,7 +101,7 @@ def test_the_last_line_counts_what_the_screen_cuts():
 
     assert short.diagnostics == [("warning", "idle-budget")] * 5
     assert [each.out.count("warning[") for each in (short, whole)] == [3, 5]
-    assert re.findall(r"\d+", short.out.splitlines()[-1]) == ["0", "0", "5"]
+    assert re.findall(r"\d+", short.out.splitlines()[-1]) == ["0", "5"]
 
 
 @pytest.mark.parametrize(

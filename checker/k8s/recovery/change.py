@@ -3,14 +3,14 @@
 from __future__ import annotations
 
 from collections import Counter
-from collections.abc import Callable, Iterator
+from collections.abc import Callable
 from contextlib import chdir
 from pathlib import Path
 
 import attrs
 
-from clusterproof.checker.k8s.cluster.facts.hooks import recreated_by
 from clusterproof.checker.k8s.mistakes.changes.comparison import Change
+from clusterproof.checker.k8s.mistakes.changes.rollouts import rolled_out
 from clusterproof.checker.k8s.mistakes.of_change import with_mistakes_of_change
 from clusterproof.checker.k8s.recovery.caveats.additions import named_starts
 from clusterproof.checker.k8s.recovery.cells import cells_of
@@ -36,8 +36,6 @@ from clusterproof.checker.results.verdict import Verdict
 from clusterproof.checker.running.one_check import OneCheck, with_time_left
 from clusterproof.data_classes import frozen
 from clusterproof.models.kubernetes.api.omissions import Omission, Reason
-from clusterproof.models.kubernetes.api.refs import Ref
-from clusterproof.models.kubernetes.setup.workloads import full_name, workloads_of
 from clusterproof.properties.workloads import CONVERGE
 
 _OF_OBJECTS = (Reason.REFUSED, Reason.DOUBTFUL, Reason.VARIABLE)
@@ -70,12 +68,13 @@ class EarlierVersion:
 
     def compared_with(self, new: Subject) -> tuple[EarlierVersion, Subject]:
         """This version with its `rollouts`, and the new one with the mistakes that only the change shows."""
-        if self.subject is None or self.compare is None or new.mistakes is None:
+        if self.subject is None or self.compare is None or (new.mistakes is None and not self.judges_rollouts):
             return self, new
         change = self.compare(self.subject, new)
-        rollouts = frozenset((name, ROLLOUT) for name in _rolled_out(change) if self.judges_rollouts)
-        mistakes = with_mistakes_of_change(new.mistakes, change, new.request)
-        return attrs.evolve(self, rollouts=rollouts), attrs.evolve(new, mistakes=mistakes)
+        if new.mistakes is not None:
+            new = attrs.evolve(new, mistakes=with_mistakes_of_change(new.mistakes, change, new.request))
+        names = rolled_out(change) if self.judges_rollouts else ()
+        return attrs.evolve(self, rollouts=frozenset((each, ROLLOUT) for each in names)), new
 
     @property
     def mistakes(self) -> set[MistakeKey]:
@@ -160,14 +159,6 @@ class EarlierVersion:
 def asks_for_rollouts(request: Request) -> bool:
     """Whether the events of a request include rollouts."""
     return ROLLOUT in named_starts(request)
-
-
-def _rolled_out(change: Change) -> Iterator[str]:
-    """The workloads whose pod template changes. One that is deleted and created again has no rollout."""
-    for each in workloads_of(change.after):
-        is_recreated = Ref.to(each) in change.replaced or recreated_by(each)
-        if change.changes(Ref.to(each), "spec", "template") and not is_recreated:
-            yield full_name(each)
 
 
 def _reopened_events(old: EventPlan, new: EventPlan, changed: set[str]) -> set[str]:

@@ -5,27 +5,33 @@ from __future__ import annotations
 from collections.abc import Collection, Sequence
 
 from clusterproof.checker.reports.conclusion.report_data import ReportData
+from clusterproof.checker.request.request import ALL_EVENTS
 from clusterproof.checker.results.cell import NOT_ASKED, UNCHANGED, EventCell
 from clusterproof.checker.results.verdict import Verdict
 from clusterproof.groups import grouped
 
 
 def invariants_line(outcome: ReportData) -> str:
-    """What is proved, and for how many workloads if not for all; empty if no workload has all its proofs."""
+    """What is proved, and how far; empty if no workload has all its proofs, as in one part of a check."""
     from clusterproof.properties.control_plane_loss import SURVIVE  # these load the model
     from clusterproof.properties.workloads import CONVERGE
 
     claims = {CONVERGE: "replicas converge", SURVIVE: "running workloads survive the loss of the control plane"}
-    cells = [each for each in outcome.result.cells if each.word not in (NOT_ASKED, UNCHANGED)]
-    rows = grouped((each.workload, each) for each in cells).values()
+    cells = [each for each in outcome.result.cells if each.word != NOT_ASKED]
+    searched = {each.workload for each in cells if each.word != UNCHANGED}
+    rows = grouped((each.workload, each) for each in cells if each.workload in searched).values()
     asked = [name for name in claims if any(part.property_name == name for each in cells for part in each.parts)]
     proved = sum(_is_proved(row, asked) for row in rows)
-    if not (asked and proved):
+    if outcome.subject.part or not (asked and proved):
         return ""
-    extent = "" if proved == len(rows) else f" for {proved:,} of {len(rows):,} workloads"
-    if not extent and outcome.has_limits:
-        extent = " with caveats"
-    return f"PROVED{extent}: {', and '.join(claims[name] for name in asked)}."
+    words = ["PROVED"]
+    if proved < len(rows):
+        words.append(f"for {proved:,} of {len(rows):,} workloads")
+    if ALL_EVENTS not in outcome.subject.request.events:
+        words.append("under the events that you named")
+    if outcome.has_limits:
+        words.append("with caveats")
+    return f"{' '.join(words)}: {', and '.join(claims[name] for name in asked)}."
 
 
 def _is_proved(row: Sequence[EventCell], names: Collection[str]) -> bool:

@@ -18,4 +18,4 @@ def test_rollout(replicas: int, unavailable: int) -> None:
 @pytest.mark.parametrize("workers", [2, 3])
 def test_upgrade(workers: int) -> None:
     """The Service answers while the workers are drained in turn."""
-    drill(Chart("web"), events=["upgrade"], settings={"workers": workers}, beside=__file__)
+    drill(Chart("web"), events=["drain"], settings={"workers": workers}, beside=__file__)

@@ -45,6 +45,8 @@ class Change:
     added: Sequence[Ref]
     updated: Mapping[Ref, Collection[Path]]
     """The fields that differ in each object."""
+    random: Mapping[Ref, Collection[Path]]
+    """The fields that differ each time that an object is rendered. They are not among the `updated` ones."""
     deleted: Sequence[Ref]
     unpruned: Sequence[Ref]
     """The objects that leave the files, but stay in the cluster."""
@@ -115,7 +117,7 @@ def compare(old: Version, new: Version, kubernetes_version: str, again: Callable
     suspended = _suspended(old, new, lifecycle)
     if suspended:
         new = attrs.evolve(new, manifests=with_objects(new.manifests, old.manifests, {*suspended}))
-    updated, left, came = _without_chance(old, new, again)
+    updated, random, left, came = _without_chance(old, new, again)
     kept = [ref for ref in left if old.is_cluster or new.may_hide(ref, old)]
     found = [ref for ref in came if not old.is_cluster and old.may_hide(ref, new)]
     swapped = [ref for ref in updated if _is_other_variant(ref, old, new)]
@@ -137,6 +139,7 @@ def compare(old: Version, new: Version, kubernetes_version: str, again: Callable
         after=after,
         added=[ref for ref in came if ref not in found],
         updated=updated,
+        random=random,
         deleted=[ref for ref in gone if ref not in unpruned],
         unpruned=unpruned,
         uncompared=[*([] if old.is_cluster else kept), *found, *swapped],
@@ -153,20 +156,21 @@ def compare(old: Version, new: Version, kubernetes_version: str, again: Callable
 
 def _without_chance(
     old: Version, new: Version, again: Callable[[], Version]
-) -> tuple[dict[Ref, set[Path]], list[Ref], list[Ref]]:
-    """The fields that differ, the objects that only the old version has, and those that only the new one has."""
+) -> tuple[dict[Ref, set[Path]], dict[Ref, set[Path]], list[Ref], list[Ref]]:
+    """The fields that differ, the random ones, and the objects that only the old or only the new version has."""
     both = [ref for ref in new.objects if ref in old.objects]
     updated = {ref: paths for ref in both if (paths := _fields(old, ref, new.objects[ref].written))}
     left = [ref for ref in old.objects if ref not in new.objects]
     came = [ref for ref in new.objects if ref not in old.objects]
     if not (updated or left):
-        return updated, left, came
+        return updated, {}, left, came
     twin = again().objects
     stems = {(ref.kind, ref.name.rpartition("-")[0]) for ref in left if ref not in twin}
-    for ref in updated.keys() & twin.keys():
-        updated[ref] -= _fields(old, ref, twin[ref].written)
+    random = {ref: paths for ref in updated if ref in twin and (paths := _fields(old, ref, twin[ref].written))}
+    for ref, paths in random.items():
+        updated[ref] -= paths
     came = [ref for ref in came if (ref.kind, ref.name.rpartition("-")[0]) not in stems]
-    return updated, [ref for ref in left if ref in twin], came
+    return updated, random, [ref for ref in left if ref in twin], came
 
 
 def _suspended(old: Version, new: Version, lifecycle: Lifecycle) -> list[Ref]:
