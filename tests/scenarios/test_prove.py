@@ -21,6 +21,7 @@ pytestmark = pytest.mark.usefixtures("in_empty_folder")
 
 WEB, BLOCKING = app(replicas=1), as_text(budget(minAvailable=1))
 QUICK = ("--cores=1", "--try-fixes=off", "--json=out.json")
+REMOTE_CHART = thing("HelmRelease", "db", "helm.toolkit.fluxcd.io/v2", spec={"chart": {"spec": {"chart": "db"}}})
 ROLLOUT = ("Deployment/web", "rollout")
 
 
@@ -283,6 +284,7 @@ def test_check_leads_to_prove():
     [
         ([WEB], "", ["PROVED:", "converge", "survive"]),
         ([WEB], "--event rollout", ["you named:", "converge"]),
+        ([WEB, REMOTE_CHART], "", ["what was read", "converge", "survive"]),
         ([WEB], "--part 1/2", []),
         ([app("web", {"image": "web:2"}, replicas=1)], "--from old.yaml", []),
         ([workload(kind="StatefulSet", replicas=1)], "--event worker-lost", ["with caveats:", "converge"]),
@@ -299,7 +301,7 @@ def test_a_passing_report_claims_only_what_is_proved(objects, words, claims):
     """The second line names an invariant only if it was asked, and counts the workloads that have all their proofs."""
     write(app=as_text(*objects), old=WEB)
 
-    second = prove(f"app.yaml {words}").out.splitlines()[1]
+    second = prove(f"app.yaml {words}").out.partition("\n\n")[0].partition("\n")[2].replace("\n", " ")
 
-    known = ("PROVED:", "you named:", "with caveats:", "1 of 2 workloads:", "converge", "survive")
+    known = ("PROVED:", "what was read", "you named:", "with caveats:", "1 of 2 workloads:", "converge", "survive")
     assert [each for each in known if each in second and second.startswith("PROVED")] == claims

@@ -27,6 +27,8 @@ def invariants_line(outcome: ReportData) -> str:
     words = ["PROVED"]
     if proved < len(rows):
         words.append(f"for {proved:,} of {len(rows):,} workloads")
+    elif outcome.omitted:
+        words.append("for what was read")
     if ALL_EVENTS not in outcome.subject.request.events:
         words.append("under the events that you named")
     if outcome.has_limits:

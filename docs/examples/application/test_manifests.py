@@ -25,5 +25,5 @@ def test_quorum() -> None:
 
 
 def test_several_events() -> None:
-    """No random mix of up to four events keeps a workload from recovering."""
+    """No random run with up to four events keeps a workload from recovering."""
     explore(system_from(manifests="k8s/", events="all", settings=NODES, beside=__file__), seed=1)
