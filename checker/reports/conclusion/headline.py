@@ -83,7 +83,7 @@ def last_line(outcome: ReportData, diagnostics: Sequence[Diagnostic] = ()) -> st
     """The exit code with its reason. For a cluster, it also counts the errors, the warnings and the gaps."""
     line = outcome.conclusion.exit_line()
     if outcome.conclusion.reason is Reason.PROVED and outcome.has_limits:
-        line += ", with the caveats above"
+        line += ", with caveats"
     if not outcome.subject.is_cluster:
         return line
     levels = Counter(each.level for each in diagnostics)

@@ -160,6 +160,6 @@ def _hints(outcome: ReportData, diagnostics: Sequence[Diagnostic]) -> Iterator[s
     elif any(one.traces for one in outcome.judgement.unexpected):
         yield "Add --html FILE or --out DIR for a picture, and -v for every step."
     elif notes := sum(each.level is Level.NOTE for each in diagnostics):
-        yield f"Add -v for {counted(notes, 'note')} and the details."
+        yield f"Details and {counted(notes, 'note')}: -v"
     else:
-        yield "Add -v for the details."
+        yield "Details: -v"
