@@ -37,6 +37,12 @@ class SourceAssumption(SpecificAssumption):
     __slots__ = ()
 
 
+class LookupAssumption(SourceAssumption):
+    """The assumption that Helm's `lookup` finds nothing. A check shows it only with `-v`."""
+
+    __slots__ = ()
+
+
 class BudgetAssumption(str):
     """The budget of an action. Reports show it with the scope, and not among the assumptions."""
 

@@ -9,7 +9,7 @@ from collections.abc import Iterable, Iterator, Sequence
 from pathlib import Path
 from typing import TYPE_CHECKING, TypeVar
 
-from clusterproof.assumption_kinds import ShortForm, SourceAssumption
+from clusterproof.assumption_kinds import LookupAssumption, ShortForm, SourceAssumption
 from clusterproof.checker.request.errors import UsageError, shown
 from clusterproof.checker.results.notice import Notice
 from clusterproof.groups import grouped
@@ -234,7 +234,7 @@ def rendering_assumptions(folders: Iterable[Deployed]) -> Iterator[str]:
         yield SourceAssumption(f"{which} is the same as the local one: {listed(pairs, MAX_UNITS)}.{failed}", short)
     looked_up = [(unit, each) for unit in units for each in unit.looked_up]
     if others := [(unit, each) for unit, each in looked_up if each.kind != "Secret"]:
-        yield f"Helm's `lookup` finds nothing, which may {_effects(others)}."
+        yield LookupAssumption(f"Helm's `lookup` finds nothing, which may {_effects(others)}.")
     if secrets := [(unit, each) for unit, each in looked_up if each.kind == "Secret"]:
         yield f"Helm's `lookup` finds no earlier passwords, which may {_effects(secrets)}."
 

@@ -360,13 +360,13 @@ def test_all_commands_work_after_init(capsys):
     assert "after-rollout[Deployment/web] PASSED" in printed
 
 
-def test_a_finding_without_room_names_its_objects(monkeypatch):
-    """A finding for which the screen has no room still has its code, its object and its place."""
+def test_a_finding_beyond_the_screen_keeps_its_cause(monkeypatch):
+    """A finding for which the screen has no room still has its code, its object, its place and its cause."""
     monkeypatch.setattr("clusterproof.checker.reports.terminal.cluster_screen.MAX_LINES", 0)
     found = run_on("check --event rollout --workers 1", workload("a", pod=apart("a")), edge(1))
 
     assert sorted(re.findall(r"error\[unschedulable]: [^:]*: (\w+)", found.screen)) == ["a", "web"]
-    assert (found.screen.count("--> app.yaml:"), found.screen.count(" because ")) == (2, 1)
+    assert (found.screen.count("--> app.yaml:"), len(re.findall(r"(?m)^ +because ", found.out))) == (2, 2)
 
 
 def test_an_interrupted_simulation_is_named(monkeypatch):

@@ -7,7 +7,7 @@ from typing import TypeVar
 
 from attrs import evolve
 
-from clusterproof.assumption_kinds import DetailLine, ShortForm, SourceAssumption, SpecificAssumption
+from clusterproof.assumption_kinds import DetailLine, LookupAssumption, ShortForm, SourceAssumption, SpecificAssumption
 from clusterproof.checker.check.obligations import skipped_without_warning
 from clusterproof.checker.render.short_names import Verbatim
 from clusterproof.checker.reports.conclusion.acceptance import accepted_lines
@@ -132,7 +132,7 @@ def _assumed(outcome: ReportData) -> Iterator[str]:
     read = [*(each.short for each in sources), *(each.short for each in subject.notices if not each.is_unchecked)]
     phrases = _phrases([*read, *(each.short for each in others)])
     yield "; ".join(limited(phrases, len(_phrases(read)) + MAX_PHRASES, MORE))
-    yield from (each for each in sources if each.short is None)
+    yield from (each for each in sources if each.short is None and not isinstance(each, LookupAssumption))
     yield from limited([each for each in others if each.short is None], MAX_NAMES, MORE)
 
 

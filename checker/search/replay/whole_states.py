@@ -112,6 +112,8 @@ def value_text(compiled: Compiled, value: Any) -> str:
     """The value of a field."""
     if isinstance(value, Timer) and value.seconds and not compiled.evaluator.timed:
         return "armed"
+    if value is None:
+        return "None"
     if isinstance(value, frozenset):
         return f"{{{', '.join(map(text_of, value))}}}"
     return text_of(value) or '""'

@@ -113,6 +113,7 @@ def test_a_leader_election_says_what_to_declare(check):
     elects, declaration = {"args": ["--leader-elect"]}, "kubernetes: requests"
     declared = app("web", elects, needs=declaration)
 
-    assert declaration in " ".join(check(app("web", elects), NO_CRASH).out.split())
+    assert declaration not in check(app("web", elects), NO_CRASH).screen
+    assert declaration in check(app("web", elects), NO_CRASH, "-v").screen
     assert check(declared, NO_CRASH).code == 1
     assert "--leader-elect" not in drill_cells("control-plane-away", declared, options="-v").out

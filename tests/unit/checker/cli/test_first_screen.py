@@ -279,10 +279,11 @@ def test_the_default_example_is_named(command: Callable[..., Any], words: list[s
     """Without any input, the first two lines and the last one say what was checked, and how to check the folder."""
     first, second, *_, last = command(*words, "--cores", "1").out.splitlines()
 
-    named = f"This is the built-in example hello-server. For your own manifests: clusterproof {words[0]} -f ."
+    own = "clusterproof prove" if words[0] == "check" else "clusterproof explore -f ."
+    named = f"This is the built-in example hello-server. For your own manifests: {own}"
     assert named == (first if "--overlaps" in words else second)
     assert last.startswith("exit code ")
-    assert last.endswith("(in the built-in example hello-server; for your own manifests, add `-f .`)")
+    assert last.endswith(f"(in the built-in example hello-server; for your own manifests, run `{own}`)")
 
 
 @pytest.mark.slow

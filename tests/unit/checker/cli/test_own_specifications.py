@@ -101,10 +101,10 @@ def written(text: str) -> str:
 def assert_whole(output: str) -> None:
     """Require the first state, every step with every change, and the last state of the wiki's long trace."""
     text = " ".join(output.split())
-    assert "0 initial pages {}, language welsh, seen -, edits 0" in text
+    assert "0 initial pages {}, language welsh, seen None, edits 0" in text
     assert "1 editor.create() + pages/home (revision v1, words 7)" in text
     for n in range(1, 9):
-        revision, seen = f"pages/home .revision v{n} -> v{n + 1}", f"seen {f'v{n - 1}' if n > 1 else '-'} -> v{n}"
+        revision, seen = f"pages/home .revision v{n} -> v{n + 1}", f"seen {f'v{n - 1}' if n > 1 else None} -> v{n}"
         assert f"{n + 1} editor.edit(home) {revision} {seen} edits {n - 1} -> {n}" in text.replace("<- breaks it ", "")
     assert "end pages/home (revision v9, words 7) language welsh, seen v8, edits 8" in text
 

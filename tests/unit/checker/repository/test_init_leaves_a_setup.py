@@ -60,7 +60,7 @@ def commit():
 
 
 def workflow_codes(*more, is_fork=False, printed=""):
-    """Return the exit codes of the drill and the check in the workflow. printed: a text that one of them must print."""
+    """Return the exit codes of the commands in the workflow. printed: a text that one of them must print."""
     (job,) = yaml.safe_load(WORKFLOW.read_text())["jobs"].values()
     texts = (each["with"]["args"] for each in job["steps"] if "args" in each.get("with", ()))
     commands = (shlex.split(each.replace("${{ env.FETCH }}", "" if is_fork else "--fetch")) for each in texts)
@@ -146,7 +146,7 @@ def test_no_budget_is_lost_with_an_invalid_neighbour():
     init(MAIN | {"k8s/side/rest.yaml": f"{budget(2)}---{service}"})
 
     assert "exclude" not in declared()
-    assert workflow_codes()[1] == 1
+    assert workflow_codes()[0] == 1
 
 
 @pytest.mark.parametrize(
@@ -164,7 +164,7 @@ def test_a_mistake_in_a_deployed_manifest_stays(files):
 
     assert "exclude" not in declared()
     assert "These objects are invalid. They are kept" in screen
-    assert "Until then, `check` fails" in screen
+    assert "Until then, `prove` fails" in screen
     assert workflow_codes() == [2, 2]
     assert workflow_codes("--from", "HEAD") == [0, 0]
     write({"k8s/web.yaml": workload("web", "many")})
@@ -196,11 +196,12 @@ def test_the_rule_holds_in_every_environment():
 @pytest.mark.parametrize(
     ("own", "options"),
     [
-        ("environments: {a: {sources: [envs/prod]}}", ["--event all"]),
-        ("environments: {a: {sources: [empty]}, b: {sources: [envs/prod]}}", ["--environment=b --event all"]),
+        ("environments: {a: {sources: [envs/prod]}}", [""]),
+        ("{sources: [envs/prod], faults: {crash-node: 1}}", ["--event all"]),
+        ("environments: {a: {sources: [empty]}, b: {sources: [envs/prod]}}", ["--environment=b"]),
         (
             "environments: {a: {sources: [envs/prod], events: all}, b: {sources: [{command: cat}]}}",
-            ["--environment=a", "--environment=b --event all"],
+            ["--environment=a", "--environment=b"],
         ),
         ("events: all", ["--environment=prod", "--environment=staging"]),
     ],
@@ -211,7 +212,7 @@ def test_each_environment_of_an_existing_file_is_checked(own, options):
     init(files | {"empty/a.yaml": "{apiVersion: v1, kind: ConfigMap, metadata: {name: a}}", str(OWN): own})
     steps = yaml.safe_load(WORKFLOW.read_text())["jobs"]["clusterproof"]["steps"]
 
-    assert [each["with"]["args"].removeprefix("check -f . ") for each in steps[2:-1]] == options
+    assert [each["with"]["args"].removeprefix("prove -f .").strip() for each in steps[1:-2]] == options
 
 
 @pytest.mark.parametrize(
@@ -232,7 +233,7 @@ def test_environments_may_differ_from_those_of_the_base(folders, codes):
     environments = {name: {"sources": [each]} for name, each in folders.items()}
     init({str(OWN): yaml.safe_dump({"environments": environments}, sort_keys=False)})
 
-    assert workflow_codes("--from", "HEAD~")[1:] == codes
+    assert workflow_codes("--from", "HEAD~")[:-1] == codes
 
 
 @pytest.mark.parametrize(
@@ -301,13 +302,13 @@ def test_remote_parts_are_fetched_except_for_forks(server):
     suggested = shlex.split(screen.splitlines()[-2], comments=True)[1:]
     commit()
 
-    assert (suggested, server.requests) == (["check", "--fetch"], [])
+    assert (suggested, server.requests) == (["prove", "--fetch"], [])
     assert "3 workloads will be checked.\n  To include the workloads of 1 remote part" in screen
     assert "fork" not in screen
     write(release(server, 2))
     assert workflow_codes("--from", "HEAD", is_fork=True, printed="1 part was not read") == [0, 0]
     assert server.requests == []
-    assert (run_command(*suggested, *ONE_EVENT).code, workflow_codes("--from", "HEAD")[1]) == (1, 1)
+    assert (run_command(*suggested, *ONE_EVENT).code, workflow_codes("--from", "HEAD")[0]) == (1, 1)
     commit()
     write(release(server, 1))
     assert (run_command(*suggested, *ONE_EVENT).code, workflow_codes("--from", "HEAD")) == (0, [0, 0])
@@ -320,7 +321,7 @@ def test_init_with_fetch_counts_the_remote_workloads(server):
     screen = init(MAIN | release(server, 1), "--fetch")
 
     assert "4 workloads will be checked.\n\n" in screen
-    assert "clusterproof check --fetch" in screen
+    assert "clusterproof prove --fetch" in screen
     assert "--fetch" in WORKFLOW.read_text()
 
 
@@ -335,7 +336,7 @@ def test_a_source_that_only_needs_fetch_is_not_broken(server):
 
     assert {"kustomization": "k8s/store"} in declared()["sources"]
     assert "pull request from a fork" in screen
-    assert (workflow_codes(), workflow_codes(is_fork=True)) == ([0, 0], [3, 2])
+    assert (workflow_codes(), workflow_codes(is_fork=True)) == ([0, 0], [2, 3])
 
 
 @pytest.mark.parametrize(

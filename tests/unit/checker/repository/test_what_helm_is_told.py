@@ -41,7 +41,7 @@ def test_a_budget_behind_lookup_is_named_as_missing():
     """A drill and the details of a check name it, also through named templates."""
     write(chart(".") | HELPERS | {"templates/budget.yaml": f'{{{{ if include "is.real" . }}}}\n{BUDGET}{{{{ end }}}}'})
     said = "Helm's `lookup` finds nothing, which may leave out the PodDisruptionBudget of templates/budget.yaml in"
-    assert "`lookup`" in run_command(*CHECK, "-f", ".").said
+    assert "`lookup`" not in run_command(*CHECK, "-f", ".").said
     ran = run_command(*CHECK, "-f", ".", "-v")
     assert (ran.code, said in ran.said, "may change" in ran.said) == (0, True, False), ran.said
     assert f"Assumed: {said}" in run_command("drill", "-f", ".", "--event", "rollout", "--cores", "1").said
