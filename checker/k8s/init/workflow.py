@@ -6,6 +6,7 @@ import shlex
 from collections.abc import Sequence
 from string import Template
 
+from clusterproof.checker.request.request import Request
 from clusterproof.data_classes import frozen
 from clusterproof.models.kubernetes.manifests.yaml_writing import flow_text
 
@@ -85,12 +86,27 @@ _FETCH = f"""\
 
 @frozen(kw_only=True)
 class CheckStep:
-    """One run of `prove` in the workflow."""
+    """One run of `prove` or `check` in the workflow."""
 
     environment: str = ""
     """Empty if there is no choice."""
     needs_events: bool = False
     """Whether the check file names a question without events for it, so that `prove` would add none."""
+    command: str = "prove"
+
+    @classmethod
+    def for_request(cls, environment: str, request: Request) -> CheckStep:
+        """The step for an environment of an existing check file.
+
+        A file that names its question, but not `large_searches`, asks for full searches. `prove` would only simulate
+        the large ones, so such a file keeps `check`.
+        """
+        searches_in_full = request.names_a_question and not request.place("large_searches")
+        return cls(
+            environment=environment,
+            needs_events=request.names_a_question and not request.events,
+            command="check" if searches_in_full else "prove",
+        )
 
 
 def workflow_text(folder: str, checks: Sequence[CheckStep], *, has_commands: bool, has_remotes: bool) -> str:
@@ -110,7 +126,7 @@ def workflow_text(folder: str, checks: Sequence[CheckStep], *, has_commands: boo
     for name, check in zip(names, checks, strict=True):
         options = [f"--environment={_quoted(check.environment)}"] if check.environment else []
         options += ["--event all"] if check.needs_events else []
-        steps.append(Template(_CHECK).safe_substitute(name=name, args=args("prove", *options)))
+        steps.append(Template(_CHECK).safe_substitute(name=name, args=args(check.command, *options)))
     return Template(_WORKFLOW).safe_substitute(
         minutes=MINUTES_PER_COMMAND * (1 + len(checks)),
         fetch=_FETCH if has_remotes else "",

@@ -196,23 +196,24 @@ def test_the_rule_holds_in_every_environment():
 @pytest.mark.parametrize(
     ("own", "options"),
     [
-        ("environments: {a: {sources: [envs/prod]}}", [""]),
-        ("{sources: [envs/prod], faults: {crash-node: 1}}", ["--event all"]),
-        ("environments: {a: {sources: [empty]}, b: {sources: [envs/prod]}}", ["--environment=b"]),
+        ("environments: {a: {sources: [envs/prod]}}", ["prove"]),
+        ("{sources: [envs/prod], faults: {crash-node: 1}}", ["check --event all"]),
+        ("{sources: [envs/prod], events: all, large_searches: search}", ["prove"]),
+        ("environments: {a: {sources: [empty]}, b: {sources: [envs/prod]}}", ["prove --environment=b"]),
         (
             "environments: {a: {sources: [envs/prod], events: all}, b: {sources: [{command: cat}]}}",
-            ["--environment=a", "--environment=b"],
+            ["check --environment=a", "prove --environment=b"],
         ),
-        ("events: all", ["--environment=prod", "--environment=staging"]),
+        ("events: all", ["check --environment=prod", "check --environment=staging"]),
     ],
 )
 def test_each_environment_of_an_existing_file_is_checked(own, options):
-    """Only one that surely has no workload gets no step, and each keeps its own events."""
+    """Only one that surely has no workload gets no step, and each keeps its own events and its full searches."""
     files = {f"envs/{name}/web.yaml": workload("web", 2) for name in ("prod", "staging")}
     init(files | {"empty/a.yaml": "{apiVersion: v1, kind: ConfigMap, metadata: {name: a}}", str(OWN): own})
     steps = yaml.safe_load(WORKFLOW.read_text())["jobs"]["clusterproof"]["steps"]
 
-    assert [each["with"]["args"].removeprefix("prove -f .").strip() for each in steps[1:-2]] == options
+    assert [each["with"]["args"].replace(" -f .", "") for each in steps[1:-2]] == options
 
 
 @pytest.mark.parametrize(
