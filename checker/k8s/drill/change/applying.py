@@ -5,6 +5,7 @@ from math import inf
 
 import attrs
 
+from clusterproof.checker.k8s.cluster.appliers import Delivery
 from clusterproof.checker.k8s.cluster.facts.hooks import recreated_by
 from clusterproof.checker.k8s.drill.model.outcome import ServiceResult, permanent_outage
 from clusterproof.checker.k8s.drill.model.story import Reason, Why
@@ -12,7 +13,6 @@ from clusterproof.checker.k8s.drill.run import DrillPlan
 from clusterproof.checker.k8s.drill.simulate.cluster import DrilledCluster
 from clusterproof.checker.k8s.events.catalogue import CHANGE
 from clusterproof.checker.k8s.events.script import UPDATED_KINDS, Transition, Wave
-from clusterproof.checker.k8s.mistakes.changes.appliers import Delivery
 from clusterproof.checker.k8s.mistakes.changes.comparison import Change, with_objects
 from clusterproof.groups import grouped
 from clusterproof.models.kubernetes import api

@@ -7,6 +7,7 @@ from typing import Any
 
 import attrs
 
+from clusterproof.checker.k8s.cluster.appliers import Delivery
 from clusterproof.checker.k8s.drill.change.diagnostics import (
     change_diagnostics,
     review_diagnostics,
@@ -29,7 +30,6 @@ from clusterproof.checker.k8s.drill.report.coverage import assumed_sources, cove
 from clusterproof.checker.k8s.drill.report.notes import says
 from clusterproof.checker.k8s.drill.result import DrillResult
 from clusterproof.checker.k8s.drill.rules.table import RULES
-from clusterproof.checker.k8s.mistakes.changes.appliers import Delivery
 from clusterproof.checker.k8s.mistakes.changes.comparison import Change
 from clusterproof.checker.k8s.mistakes.notes import Severity
 from clusterproof.checker.k8s.mistakes.wording import some_names

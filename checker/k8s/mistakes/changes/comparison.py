@@ -12,7 +12,7 @@ from typing import Any
 
 import attrs
 
-from clusterproof.checker.k8s.mistakes.changes.appliers import Delivery
+from clusterproof.checker.k8s.cluster.appliers import Delivery
 from clusterproof.checker.k8s.mistakes.changes.deployers import Lifecycle, is_protected
 from clusterproof.checker.k8s.mistakes.changes.render_errors import RenderErrors, render_errors
 from clusterproof.checker.k8s.mistakes.changes.version import Version

@@ -7,7 +7,7 @@ reconcileDelete), argoproj/argo-cd (isPropagationPolicyFinalizer, shouldBeDelete
 from collections.abc import Collection, Iterable, Iterator, Mapping
 from functools import cached_property
 
-from clusterproof.checker.k8s.mistakes.changes.appliers import FLUX
+from clusterproof.checker.k8s.cluster.appliers import FLUX
 from clusterproof.checker.repository.gitops.flux import release_name_of
 from clusterproof.checker.repository.gitops.gitops import is_deployer
 from clusterproof.checker.repository.units import Rendered

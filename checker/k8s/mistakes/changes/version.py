@@ -10,7 +10,7 @@ from typing import NamedTuple
 
 from attrs import Factory
 
-from clusterproof.checker.k8s.mistakes.changes.appliers import Delivery, deliveries
+from clusterproof.checker.k8s.cluster.appliers import Delivery, deliveries
 from clusterproof.checker.k8s.mistakes.changes.deployers import GitOpsObject, deployers_in, lineage
 from clusterproof.checker.repository.deployed import Deployed
 from clusterproof.checker.repository.units import BASE, Rendered, Skipped, Unit

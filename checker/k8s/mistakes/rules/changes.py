@@ -4,7 +4,7 @@ from collections.abc import Iterator
 
 from attrs import evolve
 
-from clusterproof.checker.k8s.mistakes.changes.appliers import Delivery
+from clusterproof.checker.k8s.cluster.appliers import Delivery
 from clusterproof.checker.k8s.mistakes.changes.comparison import Change
 from clusterproof.checker.k8s.mistakes.changes.deleting_hooks import deleting_hook
 from clusterproof.checker.k8s.mistakes.notes import Basis, Note, note_on

@@ -11,8 +11,8 @@ from typing import TYPE_CHECKING
 
 from attrs import evolve
 
-from clusterproof.checker.k8s.mistakes.changes.appliers import Delivery, deliveries
-from clusterproof.checker.k8s.mistakes.installing import Installation
+from clusterproof.checker.k8s.cluster.appliers import Delivery, deliveries
+from clusterproof.checker.k8s.cluster.facts.installing import Installation
 from clusterproof.checker.k8s.mistakes.notes import Note, note_on
 from clusterproof.checker.k8s.mistakes.rule import ManifestFacts, mistake
 from clusterproof.checker.repository.deployed import Deployed

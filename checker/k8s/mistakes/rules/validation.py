@@ -4,7 +4,7 @@ from collections.abc import Iterator
 
 from attrs import evolve
 
-from clusterproof.checker.k8s.mistakes.changes.appliers import Delivery, deliveries
+from clusterproof.checker.k8s.cluster.appliers import Delivery, deliveries
 from clusterproof.checker.k8s.mistakes.notes import Note
 from clusterproof.checker.k8s.mistakes.rule import ManifestFacts, mistake
 from clusterproof.checker.k8s.mistakes.rules.reading import QUOTED, note_of_remark

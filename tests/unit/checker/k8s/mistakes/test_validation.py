@@ -10,9 +10,9 @@ from support.kubernetes.refused_objects import PAIRS, TOLERATED, secret
 from support.kubernetes.texts import load_document_texts
 from unit.checker.repository.repositories import ARGO, argo, custom, flux, write
 
+from clusterproof.checker.k8s.cluster.appliers import Delivery
 from clusterproof.checker.k8s.cluster.facts.argo_rollouts import ROLLOUTS
 from clusterproof.checker.k8s.cluster.inputs import read_files
-from clusterproof.checker.k8s.mistakes.changes.appliers import Delivery
 from clusterproof.checker.k8s.mistakes.of_manifests import mistakes_in
 from clusterproof.checker.repository.helm.capabilities import traits_of
 from clusterproof.checker.repository.units import CHART, HelmCall, Rendered, Unit

@@ -6,13 +6,13 @@ from functools import cached_property
 
 from attrs import evolve
 
+from clusterproof.checker.k8s.cluster.appliers import Delivery
 from clusterproof.checker.k8s.cluster.facts.dependencies.configuration import Configurations
 from clusterproof.checker.k8s.cluster.facts.dependencies.containers import command_dependencies
 from clusterproof.checker.k8s.cluster.facts.dependencies.dependency import Origin, Purpose
 from clusterproof.checker.k8s.cluster.facts.dependencies.hosts import Hosts, waits
 from clusterproof.checker.k8s.cluster.facts.named_objects import named_by, needed_by, pods_in
 from clusterproof.checker.k8s.cluster.facts.permissions import pods_may_create
-from clusterproof.checker.k8s.mistakes.changes.appliers import Delivery
 from clusterproof.data_classes import frozen
 from clusterproof.groups import grouped
 from clusterproof.models.kubernetes.api import Manifests, PodSpec
