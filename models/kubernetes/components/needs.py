@@ -67,7 +67,7 @@ def fail_probes(c: Cluster, p: AskingPodId) -> None:
     for kind in PROBE_KINDS:
         asks = unavailable(c, p, spec, kind) and prober.probes_of(spec, kind) and prober.is_probing(container, kind)
         if asks and kind not in container.silent:
-            prober.stop_answering(container, spec, kind)
+            prober.stop_answering(container, spec, kind, refused=True)  # kube-proxy rejects a call without endpoints
             c.missed[p] = tuple(sorted({*c.missed[p], kind}))
 
 

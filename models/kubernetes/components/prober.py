@@ -116,17 +116,17 @@ def is_probing(container: Container, kind: ProbeKind) -> bool:
     return decisions.do_probe(kind, seen, pod_deleting=container.heard).asks
 
 
-def stop_answering(container: Container, spec: PodSpec, kind: ProbeKind) -> None:
-    """The containers stop answering a probe. It fails after enough consecutive attempts."""
+def stop_answering(container: Container, spec: PodSpec, kind: ProbeKind, *, refused: bool = False) -> None:
+    """The containers stop answering a probe. It fails after enough consecutive attempts, which hang unless refused."""
     probes = probes_of(spec, kind)
     container.silent = tuple(sorted({*container.silent, kind}))
     if kind == "liveness":
         delayed = container.delay.armed and not container.delay.due()
-        container.liveness = Timer(decisions.first_failure_seconds(probes, delayed=delayed))
+        container.liveness = Timer(decisions.first_failure_seconds(probes, delayed=delayed, refused=refused))
     elif kind == "startup":
-        container.probe = Timer(decisions.first_failure_seconds(probes, delayed=True))
+        container.probe = Timer(decisions.first_failure_seconds(probes, delayed=True, refused=refused))
     elif container.ready:
-        container.probe = Timer(decisions.first_failure_seconds(probes))
+        container.probe = Timer(decisions.first_failure_seconds(probes, refused=refused))
 
 
 def answer_again(container: Container, spec: PodSpec, kind: ProbeKind) -> None:

@@ -37,7 +37,7 @@ def early_kill(spec: PodSpec, startup_seconds: int | None) -> EarlyKill | None:
         probe = container.startup_probe or container.liveness_probe
         if probe is None or needed is None:
             continue
-        allowed = seconds_until_failure(probe, delayed=True) - probe.timeout_seconds  # connections are refused at once
+        allowed = seconds_until_failure(probe, delayed=True, refused=True) - probe.timeout_seconds
         if allowed < needed:
             return EarlyKill(
                 probe="startupProbe" if container.startup_probe is not None else "livenessProbe",

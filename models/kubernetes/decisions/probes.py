@@ -73,14 +73,17 @@ def do_probe(
     return ProbeStep(keep_going=True, asks=waited and container.started == (kind != "startup"))
 
 
-def seconds_until_failure(probe: Probe, *, delayed: bool = False) -> int:
+def seconds_until_failure(probe: Probe, *, delayed: bool = False, refused: bool = False) -> int:
     """The time from when a container stops answering until its probe reaches the failureThreshold.
 
-    The first attempt comes after one period, or with `delayed` after the initial delay. Each attempt ends after the
-    timeout, which delays the next one if it is longer than the period.
+    The first attempt comes after one period, or with `delayed` after the initial delay. An attempt that hangs ends
+    after the timeout, which delays the next one if it is longer than the period. `refused` attempts come once in each
+    period, and only the last one is given its timeout.
+
+    Source: worker.go, run
     """
     first = probe.initial_delay_seconds if delayed else probe.period_seconds
-    between = max(probe.period_seconds, probe.timeout_seconds)
+    between = probe.period_seconds if refused else max(probe.period_seconds, probe.timeout_seconds)
     return first + (probe.failure_threshold - 1) * between + probe.timeout_seconds
 
 
@@ -102,6 +105,6 @@ def _first_success_seconds(probe: Probe, startup_seconds: int) -> int:
     return probe.initial_delay_seconds + (unanswered + probe.success_threshold - 1) * probe.period_seconds
 
 
-def first_failure_seconds(probes: Iterable[Probe], *, delayed: bool = False) -> int:
+def first_failure_seconds(probes: Iterable[Probe], *, delayed: bool = False, refused: bool = False) -> int:
     """The time from when some containers stop answering until the first probe fails. There must be a probe."""
-    return min(seconds_until_failure(probe, delayed=delayed) for probe in probes)
+    return min(seconds_until_failure(probe, delayed=delayed, refused=refused) for probe in probes)
