@@ -17,6 +17,11 @@ from clusterproof.models.kubernetes.decisions.tolerations import find_untolerate
 
 _WELL_KNOWN = re.compile(r"(karpenter\.[^/]+|([^/]+\.)?(kubernetes\.io|k8s\.aws|amazonaws\.com|aws\.com|azure\.com))/")
 """Karpenter and the cloud set such labels. A new node has any other label only if its NodePool names it."""
+_OF_OTHER_POOLS = re.compile(
+    r"eks\.amazonaws\.com/(nodegroup|capacityType|sourceLaunchTemplate)"
+    r"|kubernetes\.azure\.com/agentpool|node-role\.kubernetes\.io/"
+)
+"""Labels in those domains that name a provider's own pool, or a role. Karpenter knows no values for them."""
 _OPERATORS = ("In", "NotIn", "DoesNotExist", "Gt", "Lt")
 
 
@@ -69,7 +74,8 @@ class NodeTemplate:
 
     def _may_meet(self, wanted: api.Requirement) -> bool:
         own = [each for each in self.requirements if each.key == wanted.key]
-        if wanted.key == HOSTNAME or not (own or _WELL_KNOWN.match(wanted.key)):
+        is_known = _WELL_KNOWN.match(wanted.key) and not _OF_OTHER_POOLS.match(wanted.key)
+        if wanted.key == HOSTNAME or not (own or is_known):
             return requirement_matches(wanted, {HOSTNAME: ""})
         listed = [{wanted.key: value} for each in (wanted, *own) if each.operator == "In" for value in each.values]
         return not listed or any(self.allows(each) and requirement_matches(wanted, each) for each in listed)
