@@ -30,6 +30,7 @@ from clusterproof.checker.request.subject import Preparation, Subject
 from clusterproof.checker.results.account import Entry, WhyOpen
 from clusterproof.checker.results.cell import CellKey, EventCell
 from clusterproof.checker.results.mistake import MistakeKey
+from clusterproof.checker.results.reasons import parts_of
 from clusterproof.checker.results.result import CheckResult
 from clusterproof.checker.results.stop_reason import StoppedBy, stopped_by
 from clusterproof.checker.results.verdict import Verdict
@@ -137,23 +138,38 @@ class EarlierVersion:
         added = Counter(map(identity, errors_of(new))) - known
         return [each for each in errors_of(new) if each.reason in _OF_OBJECTS and identity(each) not in added]
 
-    def findings(self, result: CheckResult, check: OneCheck, progress: ProgressLine) -> EarlierFindings:
-        """Its findings in the cells that the new version refutes, as far as the time that is left shows them."""
+    def findings(
+        self, result: CheckResult, check: OneCheck, progress: ProgressLine
+    ) -> tuple[EarlierFindings, set[CellKey]]:
+        """Its findings in the cells that the new version refutes, and those of the cells that it had no time for."""
         refuted = {each.key for each in result.cells if each.verdict is Verdict.REFUTED}
-        is_interrupted = any(stopped_by(each.cut) is StoppedBy.USER for each in result.explorations)
-        if self.subject is None or not refuted or is_interrupted:
-            return {}
+        if self.subject is None or not refuted:
+            return {}, set()
+        # A rollout that the change starts fails whatever this version does.
+        wanted = refuted.intersection(cells_of(EventPlan.of(self.subject))) - self.rollouts
+        if StoppedBy.USER in _stops(result):
+            return {}, wanted
         with chdir(self.directory):
             subject = with_only_cells(self.subject, refuted)
             subject = with_time_left(subject, subject.request.all_bounds(), Preparation(started=progress.started))
             earlier = check_events(subject, attrs.evolve(check, stop_at_first=False, checkpoints=None), progress)
-            return {key: self._as_known(each) for key, each in findings_of(earlier, subject).items()}
+            found = {key: self._as_known(each) for key, each in findings_of(earlier, subject).items()}
+        if _stops(earlier).isdisjoint((StoppedBy.USER, StoppedBy.SECONDS)):
+            return found, set()
+        decided = (e for e in earlier.cells if e.parts and Verdict.UNDETERMINED not in (one.verdict for one in e.parts))
+        return found, wanted - {each.key for each in decided}
 
     def _as_known(self, finding: Answer) -> Answer:
         """An earlier finding with a note counts as new."""
         if finding.name == CONVERGE and (finding.about, finding.after) in self.rollouts:
             return attrs.evolve(finding, note=_STARTS_THE_ROLLOUT)
         return finding
+
+
+def _stops(result: CheckResult) -> set[StoppedBy | None]:
+    """What has stopped the searches of a check, or has kept them from beginning."""
+    reasons = (part for each in result.cells for part in parts_of(each.reason))
+    return {*map(stopped_by, (*reasons, *(each.cut for each in result.explorations)))}
 
 
 def asks_for_rollouts(request: Request) -> bool:

@@ -98,6 +98,8 @@ class ExpectedFindings:
     """As `Baseline.refuted`."""
     since: str = ""
     """The version that has the earlier findings, after --from."""
+    uncompared: Collection[CellKey] = ()
+    """The cells whose search in that version was stopped, so that their findings may be old or new."""
     errors: Collection[object] = ()
     """The Omissions for the bad objects that it had, too."""
     mistakes: Collection[MistakeKey] | None = ()
@@ -107,7 +109,12 @@ class ExpectedFindings:
 
     def marked(self, answers: Iterable[Answer]) -> list[Answer]:
         """Mark the expected findings as accepted or known."""
-        return [*with_known(with_accepted(answers, self.accepted), self.earlier)]
+        return [*map(self._unless_uncompared, with_known(with_accepted(answers, self.accepted), self.earlier))]
+
+    def _unless_uncompared(self, answer: Answer) -> Answer:
+        if answer.state == "finding" and (answer.about, answer.after) in self.uncompared:
+            return evolve(answer, reason=Reason.INCOMPLETE)
+        return answer
 
     def judge(self, result: CheckResult, subject: Subject, fail_on: FailOn = "undetermined") -> JudgedResult:
         """The answers of a check or a random search. fail_on: as for the exit code."""

@@ -11,6 +11,7 @@ from clusterproof.checker.render.fixes import FIX, NO_FIX, fix_rows
 from clusterproof.checker.render.outages.text import outage_lines
 from clusterproof.checker.render.phrases import reasons
 from clusterproof.checker.reports.conclusion.answers import Answer
+from clusterproof.checker.reports.conclusion.reason import Reason
 from clusterproof.checker.reports.conclusion.report_data import ReportData
 from clusterproof.checker.reports.diagnostics.change_diffs import with_diffs
 from clusterproof.checker.reports.diagnostics.diagnostic import INDENT, Diagnostic, FlawKey, Level
@@ -75,6 +76,8 @@ def _of_flaw(finding: Finding, answers: Sequence[Answer], outcome: ReportData) -
     if outcome.since:
         earlier = (outcome.judgement.earlier.get(each.key) for each in answers)
         rows.append(("why now", [*dict.fromkeys(each.note for each in earlier if each and each.note)]))
+        if all(each.counts_as is Reason.INCOMPLETE for each in answers):
+            rows.append(("since", [f"The flaw may be old, because the check of {outcome.since} was stopped."]))
     if len(codes) > 1:
         rows.append(("codes", [", ".join(codes)]))  # --accept needs them all
     for heading, changes in finding.fixes():
