@@ -52,7 +52,10 @@ class Release(IntEnum):
     A check without events also begins in the placement of a dump.
     """
     V0_9 = 9
-    """The guess leaves out what another environment deploys, and takes a chart's defaults if guessed values fail."""
+    """The guess leaves out what another environment deploys, and takes a chart's defaults if guessed values fail.
+
+    A Deployment that a dump shows to be paused keeps its pods.
+    """
 
 
 NEWEST = max(Release)

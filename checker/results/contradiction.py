@@ -28,6 +28,8 @@ class Contradiction:
     """Their Services, in a check without cells."""
     explains_start: bool = False
     """Whether the failing pods have the template of the model, so that a failure without any event is no news."""
+    missing: tuple[str, ...] = ()
+    """The objects of which its text says that they do not exist."""
     only_drains: bool = False
     """Whether it concerns only the events that drain a node."""
     nodes: frozenset[str] = frozenset()

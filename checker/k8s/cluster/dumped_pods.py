@@ -18,6 +18,7 @@ from clusterproof.checker.k8s.cluster.present.owners import listed_pods, own_and
 from clusterproof.checker.k8s.cluster.present.reading import read_present
 from clusterproof.checker.k8s.cluster.present.record import Present
 from clusterproof.checker.k8s.cluster.present.stand_ins import StandIn, as_placed
+from clusterproof.checker.k8s.cluster.present.successors import Successor
 from clusterproof.checker.request.release import Release
 from clusterproof.data_classes import frozen
 from clusterproof.groups import grouped
@@ -38,6 +39,15 @@ from clusterproof.models.kubernetes.setup.workloads import (
     with_each_workload,
     with_template,
     workloads_of,
+)
+
+_SCHEDULING_FIELDS = (
+    "tolerations",
+    "node_selector",
+    "required_node_affinity",
+    "required_pod_affinity",
+    "required_pod_anti_affinity",
+    "topology_spread_constraints",
 )
 
 
@@ -160,6 +170,27 @@ def with_successors(
         # A manifest may differ from the real size. A rollout in progress has further pods, but not of one revision.
         revisions = Counter(each.revision for each in real.pods if each.is_active)
         return attrs.evolve(workload, replicas=max([workload.replicas, *revisions.values()]))
+
+    return with_each_workload(manifests, changed)
+
+
+def with_paused_pods(manifests: api.Manifests, present: Present) -> api.Manifests:
+    """The manifests whose paused Deployments stand for their ReplicaSets, as far as the pods show these.
+
+    The template may have changed since the pause. A rollout that was paused midway keeps its surge pods.
+    """
+
+    def changed(workload: Workload) -> Workload:
+        real = present.workloads.get(full_name(workload))
+        if not (isinstance(workload, api.Deployment) and real and real.is_paused):
+            return workload
+        template, spec = workload.template, workload.template.spec
+        if real.pods:
+            spec = attrs.evolve(spec, **{name: getattr(api.PodSpec(), name) for name in _SCHEDULING_FIELDS})
+            successor = Successor.of(spec, real.pods)
+            spec = successor.with_all_rules(successor.with_tolerations(spec))
+        replicas = max(workload.replicas, len(real.pods) + real.unlisted)
+        return attrs.evolve(workload, template=attrs.evolve(template, spec=spec), replicas=replicas, was_running=True)
 
     return with_each_workload(manifests, changed)
 

@@ -11,7 +11,13 @@ from math import inf
 import attrs
 
 from clusterproof.checker.k8s.cluster.comparison.first_state import Comparison, compared_with_the_dump
-from clusterproof.checker.k8s.cluster.dumped_pods import DumpedPods, dumped_pods, with_dumped_state, with_successors
+from clusterproof.checker.k8s.cluster.dumped_pods import (
+    DumpedPods,
+    dumped_pods,
+    with_dumped_state,
+    with_paused_pods,
+    with_successors,
+)
 from clusterproof.checker.k8s.cluster.nodes.node_pools import PoolSettings
 from clusterproof.checker.k8s.cluster.nodes.shared_servers import with_shared_servers
 from clusterproof.checker.k8s.cluster.present.owners import listed_pods
@@ -130,6 +136,7 @@ class RunningCluster:
     def _for_a_search(self, inputs: Inputs) -> Inputs:
         """No run may refute anything by a budget that its operator would relax. The comparison reports it."""
         first, *later = inputs.applied
+        first = self._with_paused_pods(first)
         relaxable = self.comparison.budgets.relaxable if self.release >= Release.V0_7 else ()
         budgets = tuple(each for each in first.pod_disruption_budgets if str(Ref.to(each)) not in relaxable)
         return attrs.evolve(inputs, applied=(attrs.evolve(first, pod_disruption_budgets=budgets), *later))
@@ -140,7 +147,7 @@ class RunningCluster:
 
     @cached_property
     def _complete(self) -> api.Manifests:
-        return self._with_successors(self._with_stand_ins)
+        return self._with_paused_pods(self._with_successors(self._with_stand_ins))
 
     @cached_property
     def _own(self) -> Present:
@@ -150,3 +157,6 @@ class RunningCluster:
 
     def _with_successors(self, manifests: api.Manifests) -> api.Manifests:
         return with_successors(manifests, self._own, self.release)
+
+    def _with_paused_pods(self, manifests: api.Manifests) -> api.Manifests:
+        return with_paused_pods(manifests, self._own) if self.release >= Release.V0_9 else manifests

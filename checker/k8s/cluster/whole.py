@@ -39,6 +39,7 @@ from clusterproof.checker.k8s.cluster.scope.own_components import with_own_actio
 from clusterproof.checker.k8s.cluster.scope.parameters import SIZES
 from clusterproof.checker.k8s.cluster.scope.settings import SCHEDULERS
 from clusterproof.checker.k8s.cluster.scope.user_actions import Names
+from clusterproof.checker.k8s.cluster.unused_objects import without_unused_objects
 from clusterproof.checker.request.builtins import with_manifests
 from clusterproof.checker.request.errors import UsageError, unknown
 from clusterproof.checker.request.inputs import Inputs
@@ -108,6 +109,8 @@ class WholeCluster:
         running = running_cluster(inputs, PoolSettings.of(request), request.dumps_read_by)
         # Without events, nothing counts for the groups that a search leaves out, so it could not end on a whole dump.
         prepared = running.whole() if request.is_on(RECOVERY) else running.among_fixed_pods()
+        if not preparation.own:  # an own action may read any object
+            prepared = without_unused_objects(prepared, request)
         inputs, nodes = with_dependencies(prepared, request), len(inputs.topology.nodes)
         if nodes > MAX_NODES and not (request.nodes and reads_dumped_state(request)):
             instead = "write --workers 3 --zones 3 for a smaller cluster, or use clusterproof drill"
@@ -186,7 +189,7 @@ class WholeCluster:
     @cached_property
     def explained_objects(self) -> frozenset[str]:
         """The objects without a manifest that the first screen need not list as assumed."""
-        return explained_objects(self.inputs.applied)
+        return explained_objects(self.inputs.applied).union(*(each.missing for each in self.comparison.contradictions))
 
     @cached_property
     def notices(self) -> tuple[Notice, ...]:

@@ -134,6 +134,8 @@ class WorkloadStatus:
     """The revision of a StatefulSet's present template."""
     current_revision: str = ""
     """The revision that a StatefulSet gives new pods below its partition."""
+    outdated: int = 0
+    """How many nodes lack the present template of a DaemonSet."""
     is_stalled: bool = False
     """Whether its controller reports that its rollout has failed or is paused."""
 

@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from attrs import Factory
+from attrs import Factory, field
 
 from clusterproof.data_classes import frozen
 from clusterproof.models.kubernetes.api import defaults
@@ -33,6 +33,8 @@ class Deployment:
     """Whether the manifest sets `progressDeadlineSeconds`."""
     revision_history_limit: int = defaults.DEPLOYMENT["revisionHistoryLimit"]
     paused: bool = False
+    was_running: bool = field(default=False, repr=False)
+    """Whether it was paused in a running cluster, so that it has a ReplicaSet nevertheless."""
     source: Source
 
 

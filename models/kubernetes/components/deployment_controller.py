@@ -127,11 +127,12 @@ def create_new_replica_set(c: Cluster, d: DeploymentId) -> None:
     """
     deployment = require(c.deployments.get(d))
     require(new_replica_set_of(c, d) not in c.replica_sets)
-    require(not deployment.deleting and not manifest_of(c, d).paused and may_continue_sync(c, d))
+    require(not deployment.deleting and may_continue_sync(c, d))
+    manifest = manifest_of(c, d)
+    require(not manifest.paused or manifest.was_running)  # the model installs a running cluster anew
     _, old = existing(c, d)
     require(_old_pods_are_gone(c, d, old))
     total = decisions.get_replica_count_for_replica_sets(old)
-    manifest = manifest_of(c, d)
     replicas = decisions.new_rs_new_replicas(manifest.strategy, deployment.replicas, surge(c, d), total, 0)
     revision = decisions.next_revision(numbered(c, d))
     made = ReplicaSet(replicas=replicas, revision=revision, desired_annotation=deployment.replicas)

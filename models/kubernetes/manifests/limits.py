@@ -9,7 +9,7 @@ from collections.abc import Iterable, Iterator, Sequence
 
 from clusterproof.models.kubernetes import api
 from clusterproof.models.kubernetes.api.jobs import CronJob, Job
-from clusterproof.models.kubernetes.api.manifests import DOCUMENT_KINDS
+from clusterproof.models.kubernetes.api.manifests import DOCUMENT_KINDS, ModelledObject
 from clusterproof.models.kubernetes.api.pods import REPLACED_ONCE
 from clusterproof.models.kubernetes.manifests.errors import ManifestError
 
@@ -36,10 +36,15 @@ def pool_size(replicas: int, per_replica: int = REPLACED_ONCE) -> int:
     return max(REPLACED_ONCE * replicas, replicas + 2) + (per_replica - REPLACED_ONCE) * (replicas + 1)
 
 
+def objects_to_check(applied: Iterable[api.Manifests]) -> list[ModelledObject]:
+    """The objects that count against MAX_OBJECTS."""
+    checked = [kind for kind in DOCUMENT_KINDS if kind != "CustomResource"]
+    return [each for m in applied for each in m.of_kinds(*checked)]
+
+
 def refuse_many_objects(applied: Iterable[api.Manifests]) -> None:
     """Raises ManifestError if there are too many objects."""
-    checked = [kind for kind in DOCUMENT_KINDS if kind != "CustomResource"]
-    found = [each for m in applied for each in m.of_kinds(*checked)]
+    found = objects_to_check(applied)
     if len(found) > MAX_OBJECTS:
         message = f"there are {len(found):,} objects to check, and {MAX_OBJECTS} at most can be; check fewer at a time"
         raise _error(found[MAX_OBJECTS].source, "document", message)

@@ -29,6 +29,7 @@ STATUS_PARTS: Parts = {
     **dict.fromkeys(("allocatable", "capacity", "nodeInfo", "completionTime", "phase"), True),
     **dict.fromkeys(("availableReplicas", "currentReplicas", "desiredReplicas", "readyReplicas", "replicas"), True),
     **dict.fromkeys(("currentNumberScheduled", "desiredNumberScheduled", "numberReady"), True),
+    **dict.fromkeys(("numberMisscheduled", "updatedNumberScheduled"), True),
     **dict.fromkeys(("currentHealthy", "desiredHealthy", "disruptionsAllowed", "expectedPods"), True),
     **dict.fromkeys(("notAfter", "notBefore", "renewalTime"), True),
     **dict.fromkeys(("currentRevision", "failed", "observedGeneration", "updateRevision"), True),

@@ -159,6 +159,7 @@ class StatusReader:
         conditions = self.fields.conditions(status)
         progress, failure = conditions.get("Progressing"), conditions.get("ReplicaFailure")
         if pods or ready or (failure is not None and failure.holds):  # otherwise no controller has counted yet
+            updated = status.integer("updatedNumberScheduled", 0, minimum=0)
             self.workloads[identity] = WorkloadStatus(
                 wanted=wanted,
                 pods=max(pods, ready),
@@ -167,6 +168,8 @@ class StatusReader:
                 cannot_create_pods=failure is not None and failure.holds,
                 update_revision=status.text("updateRevision", ""),
                 current_revision=status.text("currentRevision", ""),
+                # The API server leaves out a zero here. Dumps that release 0.8 has saved lack both counters.
+                outdated=max(wanted - updated, 0) if status.has("numberMisscheduled") else 0,
                 is_stalled=progress is not None and not progress.holds,
             )
 

@@ -16,7 +16,7 @@ from clusterproof.checker.k8s.cluster.comparison.held_drains import (
 from clusterproof.checker.k8s.cluster.comparison.scheduling_rules import rule_contradictions
 from clusterproof.checker.k8s.cluster.present.admission import why_down
 from clusterproof.checker.k8s.cluster.present.factors import Obstacle, obstacles_among
-from clusterproof.checker.k8s.cluster.present.health import why_unready
+from clusterproof.checker.k8s.cluster.present.health import MIN_STARTING_SECONDS, why_unready
 from clusterproof.checker.k8s.cluster.present.new_pods import references
 from clusterproof.checker.k8s.cluster.present.record import Present, RealWorkload
 from clusterproof.checker.k8s.cluster.present.snapshot import Snapshot
@@ -40,6 +40,7 @@ from clusterproof.models.kubernetes.setup.workloads import (
     identity_of,
     replicas_of,
     template_of,
+    waits_for_deletion,
     workloads_of,
 )
 from clusterproof.wording import counted, series, some_of
@@ -79,8 +80,8 @@ def compared_with_the_dump(
 def _runs(workload: Workload, real: RealWorkload) -> bool:
     # The model never has the rules of another scheduler, which admission would also give to the pods of a new template.
     gates = (each.gate for pod in real.pods for each in pod.spec.stated.gates)
-    is_comparable = real.is_unchanged or Gate.SCHEDULER in gates
-    return is_comparable and not real.old and len(real.healthy) >= (replicas_of(workload) or real.wanted)
+    is_comparable = real.is_paused or ((real.is_unchanged or Gate.SCHEDULER in gates) and not real.old)
+    return is_comparable and len(real.healthy) >= (replicas_of(workload) or real.wanted)
 
 
 def health_contradictions(manifests: api.Manifests, present: Present) -> Iterator[Contradiction]:
@@ -128,10 +129,20 @@ def _of_workload(workload: Workload, about: str, present: Present) -> Iterator[C
     if missing and (stuck or not (real.is_catching_up or real.is_stranded)):
         codes = ("down-now", *NOT_READY_CODES) if missing >= wanted else NOT_READY_CODES
         yield found(codes=codes, text=f"{about} has {wanted - missing} of {counted(wanted, 'pod')} ready{why}.")
-    elif has_stuck_rollout or (stuck and real.old):
+    elif has_stuck_rollout or (stuck and real.old) or _has_stopped_updating(workload, real, present):
         yield found(codes=("rollout-now", UNHEALTHY), text=f"The rollout of {about} is stuck{why}.")
     elif stuck:
         yield found(codes=NOT_READY_CODES, text=f"The pod {stuck[0].name} of {about} is stuck{why}.")
+
+
+def _has_stopped_updating(workload: Workload, real: RealWorkload, present: Present) -> bool:
+    """A DaemonSet has no condition for a stuck rollout: it lacks updated pods, although no pod comes or goes."""
+    status = present.status.workloads.get(identity_of(workload))
+    if not isinstance(workload, api.DaemonSet) or waits_for_deletion(workload) or not (status and status.outdated):
+        return False
+    newest = max((each.ready_time or 0 for each in real.pods), default=0)
+    may_go_on = present.taken - newest <= workload.min_ready_seconds + MIN_STARTING_SECONDS
+    return not (real.is_catching_up or real.unlisted or may_go_on)
 
 
 def _failing_starts(cluster: Snapshot) -> Iterator[Contradiction]:
@@ -146,16 +157,18 @@ def _failing_starts(cluster: Snapshot) -> Iterator[Contradiction]:
         elif isinstance(workload, api.StatefulSet):
             claims = tuple(claim for pod in real.pods for claim in pod.spec.claims)
             new = attrs.evolve(new, spec=attrs.evolve(new.spec, claims=claims))
+        is_current = real.is_unchanged or real.is_paused  # the template of a paused ReplicaSet is not read
         found = [
-            str(each)
+            each
             for each in obstacles_among(references(cluster, ref, new))
-            if each.kind is not Obstacle.MISSING or (real.is_unchanged and _is_listed(each.about, cluster))
+            if each.kind is not Obstacle.MISSING or (is_current and _is_listed(each.about, cluster))
             if each.kind is not Obstacle.MISSING_KEY or ref not in cluster.workloads  # else the search has it
         ]
         if found:
             about = name_in_the_cluster(workload, cluster.manifests)
-            text = f"New pods of {about} cannot start, because {some_of(found)}."
-            yield Contradiction(codes=("rollout-now",), about=about, text=text, workloads=(name,))
+            text = f"New pods of {about} cannot start, because {some_of(map(str, found))}."
+            missing = tuple(str(each.about) for each in found if each.kind is Obstacle.MISSING)
+            yield Contradiction(codes=("rollout-now",), about=about, text=text, workloads=(name,), missing=missing)
 
 
 def _is_listed(ref: Ref, cluster: Snapshot) -> bool:

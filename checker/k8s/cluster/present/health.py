@@ -99,6 +99,7 @@ class Observer:
             memory_use=spec.memory_use or self._memory_use(full_name(workload), healthy),
             successor=Successor.of(spec, [*healthy, *others]),
             is_unchanged=self._is_unchanged(workload, [*healthy, *others]),
+            is_paused=isinstance(workload, api.Deployment) and workload.paused and existing > 0,
         )
 
     def _is_unchanged(self, workload: Workload, pods: Sequence[PodStatus]) -> bool:

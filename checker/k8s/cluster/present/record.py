@@ -55,6 +55,8 @@ class RealWorkload:
     successor: Successor = Factory(Successor)
     is_unchanged: bool = False
     """Whether its template comes from the cluster, and some of these pods were made from that template."""
+    is_paused: bool = False
+    """Whether it is a paused Deployment that has pods. Its ReplicaSets replace them, whatever its template says."""
 
     @property
     def nodes(self) -> tuple[str, ...]:

@@ -42,7 +42,7 @@ def paused_deployments(c: Cluster, among: Collection[PodId] | None = None) -> It
     for d, manifests in c.scope.deployments.items():
         pool, written = set(c.scope.pods_of_deployment[d]), manifests[-1]
         matters = among is None or not pool.isdisjoint(among)
-        if written.paused and written.replicas and matters and pool.isdisjoint(c.pods):
+        if written.paused and not written.was_running and written.replicas and matters and pool.isdisjoint(c.pods):
             why = f"Deployment/{d} has no pods, because it is created with spec.paused: true."
             unpaused = edit(head_of_workload(written), "spec.paused", None, "Remove {field}.")
             yield Diagnosis(
