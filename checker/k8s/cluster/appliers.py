@@ -115,6 +115,27 @@ class Delivery:
         return self.is_updated and self.tool != "flux" and not is_whole
 
     @property
+    def expires(self) -> bool:
+        """Whether it is a Job with a time to live."""
+        return self.written.kind == "Job" and self.written.value("spec.ttlSecondsAfterFinished") is not None
+
+    @property
+    def may_be_restored(self) -> bool:
+        """Whether its tool may create it again without a release, if somebody deletes it."""
+        if self.is_hook:
+            return False
+        if self.tool == "argocd":
+            return not self.deployer.kind or self.deployer.value("spec", "syncPolicy", "automated", "selfHeal") is True
+        return self.tool == "flux" or self.deployer.text("spec", "driftDetection", "mode") == "enabled"
+
+    def is_certainly_run_by(self, operation: Operation) -> bool:
+        """Whether the input shows that the tool of one of its operations deploys it."""
+        if self.deployer.kind:
+            return True
+        # Single files may belong to several Applications, or to none.
+        return self.unit is not None and (operation is Operation.SYNC or self.unit.applied_by == "helm")
+
+    @property
     def wave(self) -> int:
         """Its sync wave in Argo CD. A wave is applied when the earlier ones of its unit are healthy."""
         step = self.step(Operation.SYNC)

@@ -19,7 +19,7 @@ from clusterproof.checker.k8s.mistakes.rules.table import OF_ONE_VERSION
 from clusterproof.checker.k8s.mistakes.unread import unread_in
 from clusterproof.checker.request.inputs import Inputs
 from clusterproof.checker.request.request import Request
-from clusterproof.checker.results.mistake import ORDER_CODES, VALIDATION_CODES, Consequence, Mistake
+from clusterproof.checker.results.mistake import ORDER_CODES, START_CODES, VALIDATION_CODES, Consequence, Mistake
 from clusterproof.models.kubernetes.api import Manifests
 from clusterproof.models.kubernetes.api.manifests import Selection, is_workload
 from clusterproof.models.kubernetes.api.refs import ADDRESS, PART, Ref
@@ -35,11 +35,12 @@ def mistakes_in(inputs: Inputs, request: Request) -> tuple[Mistake, ...]:
     """The mistakes in the manifests that are deployed before any event. Raises UsageError and ManifestError."""
     manifests = _without_outdated_pods(inputs.applied[0])
     manifests = attrs.evolve(manifests, remarks=tuple(e for e in manifests.remarks if not inputs.disproves(e)))
+    dependencies = _dependencies(manifests, request)
     facts = ManifestFacts(
         manifests=manifests,
         coverage=unread_in(manifests, inputs.folders),
-        blocks=_blocks(manifests, request),
-        dependencies=_dependencies(manifests, request),
+        blocks=_blocks(manifests, dependencies),
+        dependencies=dependencies,
     )
     selection = attrs.evolve(manifests.selection, namespace=request.namespace)
     describer = Describer(manifests)
@@ -92,22 +93,22 @@ def _is_asked_about(note: Note, selection: Selection) -> bool:
     return not namespaced or any(each in selection for each in namespaced)
 
 
-def _blocks(manifests: Manifests, request: Request) -> list[Block]:
+def _blocks(manifests: Manifests, dependencies: Dependencies) -> list[Block]:
     if all(each.key[:2] != NETWORK_POLICY for each in manifests.written):
-        return []  # which saves the search for addresses and dependencies
-    needs = find_dependencies(manifests, request, with_guesses=False).edges
+        return []  # which saves the search for addresses
+    needs = [each for each in dependencies.edges if each.is_certain]
     return blocks_in(manifests, read_backends(manifests), needs)
 
 
 def _dependencies(manifests: Manifests, request: Request) -> Dependencies:
-    """Only `registry-cycle` reads them, so the search is saved unless the manifests serve an image."""
+    """Only `registry-cycle` reads the guesses, so their search is saved unless the manifests serve an image."""
     has_registry = any(needs_of_registries(manifests, Hosts(manifests.services)))
-    return find_dependencies(manifests, request) if has_registry else Dependencies()
+    return find_dependencies(manifests, request, with_guesses=has_registry)
 
 
 def _consequence(note: Note, facts: ManifestFacts) -> Consequence:
-    """A check fails only for a refused object, a stuck installation, or a Service or a route that never answers."""
-    if note.rule in (*VALIDATION_CODES, *ORDER_CODES):
+    """A check fails only for a refused object, pods that never start, or a Service or route that never answers."""
+    if note.rule in (*VALIDATION_CODES, *ORDER_CODES, *START_CODES):
         return Consequence.WARNS if note.only_warns else Consequence.FAILS
     if note.rule == missing_object.name:  # the user may create it by hand
         return Consequence.WARNS if note.is_guess else Consequence.LIMITS

@@ -37,7 +37,7 @@ def limits_by_subject(facts: Facts) -> Mapping[str, tuple[Limit, ...]]:
 
 
 def _limits(facts: Facts) -> Iterator[tuple[str, Limit]]:
-    for fact, limit in OVERLAPS.limits(facts_in(facts.manifests, facts.dependencies)):
+    for fact, limit in OVERLAPS.limits(facts_in(facts.manifests, facts.dependencies, folders=facts.coverage.folders)):
         yield EVERY_SUBJECT if fact.is_cluster_wide else str(fact.about), limit
     cluster = facts.cluster
     known = {API_SERVER, *cluster.dead, *(each.name for each in all_subjects(cluster.applications))}

@@ -42,6 +42,17 @@ class Step(NamedTuple):
     weight: int
 
 
+class DeletePolicies(NamedTuple):
+    """The words with which a tool is told when to delete a hook."""
+
+    after_success: str
+    before_creation: str
+
+
+_POLICIES = {
+    HELM_HOOK: DeletePolicies("hook-succeeded", "before-hook-creation"),
+    ARGO_HOOK: DeletePolicies("HookSucceeded", "BeforeHookCreation"),
+}
 _OF_INSTALL = {"pre-install": Phase.PRE, "crd-install": Phase.MAIN, "post-install": Phase.POST}
 _OF_UPGRADE = {"pre-upgrade": Phase.PRE, "post-upgrade": Phase.POST}
 _OF_HELM = {Operation.INSTALL: _OF_INSTALL, Operation.UPGRADE: _OF_UPGRADE, Operation.SYNC: _OF_INSTALL | _OF_UPGRADE}
@@ -51,18 +62,21 @@ _OF_ARGO = {"PreSync": Phase.PRE, "Sync": Phase.MAIN, "PostSync": Phase.POST}
 
 def step_of(annotations: Annotations, operation: Operation) -> Step | None:
     """The first step in which an operation creates or updates an object; None if it leaves the object out."""
-    hooks, phases = [each.lower() for each in words_of(annotations, HELM_HOOK)], _OF_HELM[operation]
     weights = words_of(annotations, f"{HELM_HOOK}-weight")
     if operation is Operation.SYNC:
         weights = words_of(annotations, SYNC_WAVE) + weights
-        if own := words_of(annotations, ARGO_HOOK):
-            hooks, phases = own, _OF_ARGO
-    elif not hooks:
+    elif not words_of(annotations, HELM_HOOK):
         weights = []
     weight = next((each for each in map(parse_int64, weights) if each is not None), 0)
-    if not hooks:
-        return Step(Phase.MAIN, weight)
-    return min((Step(phases[each], weight) for each in hooks if each in phases), default=None)
+    return min((Step(each, weight) for each in phases_of(annotations, operation)), default=None)
+
+
+def phases_of(annotations: Annotations, operation: Operation) -> set[Phase]:
+    """The phases in which an operation creates or updates an object."""
+    hooks, phases = [each.lower() for each in words_of(annotations, HELM_HOOK)], _OF_HELM[operation]
+    if operation is Operation.SYNC and (own := words_of(annotations, ARGO_HOOK)):
+        hooks, phases = own, _OF_ARGO
+    return {phases[each] for each in hooks if each in phases} if hooks else {Phase.MAIN}
 
 
 def is_created(annotations: Annotations, *operations: Operation) -> bool:
@@ -88,8 +102,8 @@ def recreating_annotation(annotations: Annotations) -> str:
     Sources: https://helm.sh/docs/topics/charts_hooks/#hook-deletion-policies,
     https://argo-cd.readthedocs.io/en/stable/user-guide/sync-options/#force-sync
     """
-    defaults = (HELM_HOOK, _OF_UPGRADE, "before-hook-creation"), (ARGO_HOOK, _OF_ARGO, "BeforeHookCreation")
-    for key, phases, policy in defaults:
+    for key, phases in (HELM_HOOK, _OF_UPGRADE), (ARGO_HOOK, _OF_ARGO):
+        policy = _POLICIES[key].before_creation
         policies = words_of(annotations, f"{key}-delete-policy", policy)
         if phases.keys() & words_of(annotations, key) and policy in policies:
             return key
@@ -100,9 +114,21 @@ def outlasts_release(annotations: Annotations) -> bool:
     """Whether an object exists after a release that has succeeded."""
     keys = HELM_HOOK, ARGO_HOOK
     hooks = {each for key in keys for each in words_of(annotations, key)}
-    policies = {each for key in keys for each in words_of(annotations, f"{key}-delete-policy")}
     runs = not hooks.isdisjoint(_OF_HELM[Operation.SYNC] | _OF_ARGO)
-    return not hooks or (runs and policies.isdisjoint(("hook-succeeded", "HookSucceeded")))
+    return not hooks or (runs and not is_deleted(annotations, Operation.SYNC))
+
+
+def is_deleted(annotations: Annotations, operation: Operation) -> bool:
+    """Whether the tool of an operation deletes an object as a hook that has succeeded. Argo CD reads Helm's policy."""
+    if operation is Operation.SYNC:
+        return is_hook(annotations) and bool(deleting_policies(annotations))
+    return HELM_HOOK in annotations and HELM_HOOK in deleting_policies(annotations)
+
+
+def deleting_policies(annotations: Annotations) -> dict[str, DeletePolicies]:
+    """The policies that delete an object after its success, by the annotation that makes a hook for their tool."""
+    written = {key: words_of(annotations, f"{key}-delete-policy") for key in _POLICIES}
+    return {key: each for key, each in _POLICIES.items() if each.after_success in written[key]}
 
 
 def as_argo_syncs(annotations: Annotations, sync_options: list[str]) -> dict[str, str]:

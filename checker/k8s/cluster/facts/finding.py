@@ -3,6 +3,7 @@
 from collections.abc import Iterator, Sequence
 
 from clusterproof.checker.k8s.cluster.facts.argo_rollouts import rollouts_in
+from clusterproof.checker.k8s.cluster.facts.deleted_objects import deleted_objects
 from clusterproof.checker.k8s.cluster.facts.dependencies.dependency import Dependency, Origin, Purpose, service_name
 from clusterproof.checker.k8s.cluster.facts.dependencies.discovery import Dependencies
 from clusterproof.checker.k8s.cluster.facts.dependencies.hosts import Hosts
@@ -23,6 +24,7 @@ from clusterproof.checker.k8s.cluster.facts.unasked_admission import unasked_adm
 from clusterproof.checker.k8s.cluster.programs import probed_sidecars
 from clusterproof.checker.k8s.cluster.selecting import selected
 from clusterproof.checker.k8s.cluster.workload_index import WorkloadIndex
+from clusterproof.checker.repository.deployed import Deployed
 from clusterproof.models.kubernetes import api
 from clusterproof.models.kubernetes.api.needs import API_SERVER
 from clusterproof.models.kubernetes.api.operators import LEADER, QUORUM
@@ -38,10 +40,12 @@ def facts_in(
     manifests: api.Manifests,
     dependencies: Dependencies,
     applied: Sequence[api.Manifests] = (),
+    folders: Sequence[Deployed] = (),
 ) -> list[Fact]:
     """All facts. Guessed calls are none, because they change the answer of no command.
 
     applied: the whole manifests of each `kubectl apply`, if `manifests` merges some of their objects.
+    folders: the rendered folders that the manifests come from.
     """
     return [
         *_quorums(manifests, dependencies),
@@ -51,7 +55,7 @@ def facts_in(
         *_needs(manifests, dependencies),
         *_registries(manifests, dependencies),
         *_of_templates(manifests),
-        *_missing_objects(applied or [manifests]),
+        *_missing_objects(applied or [manifests], folders),
         *gates_in(applied or [manifests]),
         *unasked_admission(applied or [manifests]),
         *dropped_webhooks(applied or [manifests]),
@@ -160,12 +164,15 @@ def _registries(manifests: api.Manifests, dependencies: Dependencies) -> Iterato
             yield Fact(FactKind.REGISTRY, Ref.named(each.workload), assumed, each.source)
 
 
-def _missing_objects(applied: Sequence[api.Manifests]) -> Iterator[Fact]:
+def _missing_objects(applied: Sequence[api.Manifests], folders: Sequence[Deployed]) -> Iterator[Fact]:
     for each in missing_objects(applied):
         why = (
             f"which is in its namespace only with -n {each.namespace}" if each.namespace else "which its release lacks"
         )
         yield Fact(FactKind.MISSING_OBJECT, each.user, f"find {each.missing}, {why}", each.source)
+    for gone in (each for manifests in applied for each in deleted_objects(manifests, folders)):
+        assumed = f"find {gone.deleted}, although that is deleted"
+        yield Fact(FactKind.MISSING_OBJECT, Ref.to(gone.user), assumed, gone.user.source)
 
 
 def _other_owners(applied: Sequence[api.Manifests]) -> Iterator[Fact]:

@@ -10,7 +10,7 @@ from clusterproof.checker.k8s.cluster.appliers import Delivery
 from clusterproof.checker.k8s.cluster.facts.dependencies.configuration import Configurations
 from clusterproof.checker.k8s.cluster.facts.dependencies.containers import command_dependencies
 from clusterproof.checker.k8s.cluster.facts.dependencies.dependency import Origin, Purpose
-from clusterproof.checker.k8s.cluster.facts.dependencies.hosts import Hosts, waits
+from clusterproof.checker.k8s.cluster.facts.dependencies.hosts import BRANCH, Hosts, statements_of, waits
 from clusterproof.checker.k8s.cluster.facts.named_objects import named_by, needed_by, pods_in
 from clusterproof.checker.k8s.cluster.facts.permissions import pods_may_create
 from clusterproof.data_classes import frozen
@@ -25,8 +25,11 @@ from clusterproof.models.kubernetes.setup.workloads import template_of, workload
 
 _JOB = re.compile(r"""\bjob(?:s|-wr)?(?:\.batch)?[ /]["']?([a-z0-9][-a-z0-9.]*)""")
 """Matches the name of a Job, as kubectl and k8s-wait-for take it."""
-_BRANCH = re.compile(r"\b(?:if|case)\s")
-"""A script may skip a loop that follows one of these words, as in a first installation."""
+_WAITS_FOR_JOB = re.compile(
+    r"\A\s*(?:\S*wait_for\.sh\s+)?job(?:-wr)?\s"
+    r"|\A(?=.*(?:[cC]omplete|succeeded))\s*(?:(?:\S*/)?kubectl\s.*\bwait\s|until\s+(?!!)|while\s.*(?:!|\s-ne\s))"
+)
+"""Matches a statement that succeeds only if a Job is complete: k8s-wait-for, `kubectl wait`, or the head of a loop."""
 
 
 @frozen(slots=False, eq=False)
@@ -48,13 +51,14 @@ class Installation:
         for container in self._configurations.of(owner):
             # The containers of a Job have to finish like init containers, but their scripts have more branches.
             finishing = evolve(container, runs_to_completion=True, probes=()) if is_job else container
-            always_waits = container.runs_to_completion and waits(_BRANCH.split(container.command.text)[0])
+            always_waits = container.runs_to_completion and waits(BRANCH.split(container.command.text)[0])
             for call in command_dependencies("", finishing, self._hosts, namespace):
                 if not call.is_certain or call.purpose is Purpose.LIVENESS:
                     continue  # a command may only name a host, as for a certificate
                 (certain if always_waits or call.origin is Origin.PROBE else guessed).append(Ref.named(call.service))
             if container.runs_to_completion:
-                guessed += (Ref("Job", name, namespace) for name in _JOB.findall(container.command.text))
+                for name, is_awaited in _named_jobs(container.command.text):
+                    (certain if is_awaited else guessed).append(Ref("Job", name, namespace))
         return dict.fromkeys(guessed, False) | dict.fromkeys(certain, True)
 
     def only_server_of(self, needed: Ref) -> Ref | None:
@@ -66,14 +70,24 @@ class Installation:
 
     def comes_after(self, needed: Ref, user: Delivery, operation: Operation) -> bool:
         """Whether an operation creates an object, but only in a later step than its user."""
-        own, makers = user.step(operation), self._makers.get(needed, [])
+        own, makers = user.step(operation), self.makers_of(needed)
         if own is None or not any(each.step(operation) for each in makers):
             return False
         if any(_may_come_from_elsewhere(each, user) for each in makers):
             return False  # the order of two units is unknown
         # The earliest one counts, because charts often have a short-lived copy as a hook.
-        steps = (each.step(operation) for each in (*makers, *self._jobs_that_may_create(needed)) if each is not user)
+        steps = (each.step(operation) for each in (*makers, *self.jobs_that_may_create(needed)) if each is not user)
         return min(filter(None, steps), default=own) > own
+
+    def makers_of(self, ref: Ref) -> list[Delivery]:
+        """The copies of an object, and the objects that ask a controller for it."""
+        return self._makers.get(ref, [])
+
+    def operations_of(self, one: Delivery) -> list[Operation]:
+        """The operations that may follow the hooks and waves in the unit of an object."""
+        unit = (each for each in self.deliveries if each.rendered is one.rendered)
+        found = {operation for each in unit for operation in each.operations}
+        return [each for each in Operation if each in found]
 
     def supplies(self, ref: Ref) -> bool:
         """Whether it has an object, or asks a controller for it."""
@@ -85,12 +99,12 @@ class Installation:
 
     @cached_property
     def _makers(self) -> dict[Ref, list[Delivery]]:
-        """The copies of each object, and the objects that ask a controller for it."""
         copies = [*self.deliveries]
         copies += (evolve(each, written=one) for each in self.deliveries for one in each.written.namesakes)
         return grouped((ref, each) for each in copies for ref in _made_by(each.written))
 
-    def _jobs_that_may_create(self, ref: Ref) -> list[Delivery]:
+    def jobs_that_may_create(self, ref: Ref) -> list[Delivery]:
+        """The Jobs whose scripts name an object, if pods have the right to create it."""
         jobs = (each for each in self.deliveries if each.written.kind == "Job")
         naming = [each for each in jobs if (ref.kind, ref.namespace, ref.name) in targets_of(each.written)]
         return naming if naming and pods_may_create([self.manifests], f"{ref.kind.lower()}s") else []
@@ -102,6 +116,16 @@ class Installation:
     @cached_property
     def _hosts(self) -> Hosts:
         return Hosts(self.manifests.services)
+
+
+def _named_jobs(script: str) -> Iterator[tuple[str, bool]]:
+    """The Jobs that a script names, each with whether the script succeeds only after that Job has."""
+    statements = [*statements_of(script)]
+    has_other_ways = any(BRANCH.search(each) or "exit 0" in each for each, _ in statements)
+    for statement, is_certain in statements:
+        is_awaited = is_certain and not has_other_ways and bool(_WAITS_FOR_JOB.match(statement))
+        if not re.search(r"--for[= ]delete|\b(?:delete|create)\s+job", statement):
+            yield from ((name, is_awaited) for name in _JOB.findall(statement))
 
 
 def _may_come_from_elsewhere(maker: Delivery, user: Delivery) -> bool:

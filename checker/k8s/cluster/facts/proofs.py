@@ -226,10 +226,12 @@ class CheckedFacts:
     @cached_property
     def unsure_waits(self) -> list[Limit]:
         """The limits of the waits that may never end although their Service answers, which no search would show."""
+        # A closed port is a mistake. Unless a search follows the wait, the limit of that wait qualifies the cells.
+        said_elsewhere = None if self.request.is_on(SETTING) else Obstacle.CLOSED_PORT
         return [
             Limit(LimitKind.UNMODELLED_PROGRAM, each.workload, f"reach {each.service}, although {obstacle.value}")
             for _, each, obstacle in self._waits
-            if obstacle is not None
+            if obstacle is not None and obstacle is not said_elsewhere
         ]
 
     def _facts_for(self, scope: Scope) -> list[Fact]:
@@ -237,7 +239,7 @@ class CheckedFacts:
         if follows_cycles not in self._facts:
             applied = self.whole.applied
             ignored = self.cycles.others(self._dependencies) if follows_cycles else self._dependencies
-            self._facts[follows_cycles] = facts_in(merged_manifests(applied), ignored, applied)
+            self._facts[follows_cycles] = facts_in(merged_manifests(applied), ignored, applied, self.whole.folders)
         return self._facts[follows_cycles]
 
     @cached_property
@@ -253,7 +255,10 @@ def _ignored(facts: Iterable[Fact], request: Request, scope: Scope) -> Iterator[
         honours.add(FactKind.AUTOSCALER)
     if fixed_size(request) == "min" and request.release >= Release.V0_6:
         honours.add(FactKind.SCALED_OBJECT)
-    return attrs.evolve(CHECK, honours=honours).limits(facts, _stopped_pods(scope))
+    excepts = {*CHECK.excepts}
+    if scope.nodes_away() and not scope.asks_for_recovery:  # a drain can hang behind a wait; events follow it
+        excepts.remove(FactKind.NEED_OF_PODS)
+    return attrs.evolve(CHECK, honours=honours, excepts=excepts).limits(facts, _stopped_pods(scope))
 
 
 def _short_form(fact: Fact) -> ShortForm:

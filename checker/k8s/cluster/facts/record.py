@@ -41,7 +41,7 @@ class FactKind(Enum):
     REGISTRY = auto()
     """A Service of the cluster serves its image."""
     MISSING_OBJECT = auto()
-    """Its pods need an object that should have come with them."""
+    """Its pods need an object that should have come with them, or that is deleted."""
 
 
 class Stake(Flag):

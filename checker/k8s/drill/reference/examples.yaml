@@ -740,6 +740,27 @@ created-too-late:
   pod: {serviceAccountName: web}
   objects:
     - {apiVersion: v1, kind: ServiceAccount, metadata: {name: web}}
+deleted-too-early:
+  explanation: >-
+    Pods need a hook that Helm or Argo CD deletes after its success, or they wait for a Job with a time to live.
+    It only warns if the need or the tool is a guess, or if Flux or Argo CD creates the Job again.
+  pod:
+    initContainers: [{name: wait, image: kubectl, command: [kubectl, wait, --for=condition=complete, job/migrate]}]
+  objects:
+    - apiVersion: batch/v1
+      kind: Job
+      metadata: {name: migrate}
+      spec:
+        ttlSecondsAfterFinished: 60
+        template: {spec: {restartPolicy: Never, containers: [{name: migrate, image: migrate}]}}
+closed-port:
+  explanation: >-
+    An init container or a probe calls a port that a Service with a cluster IP does not have.
+    It only warns if the script has branches, or if the port is a default that a setting may change.
+  pod:
+    initContainers: [{name: wait, image: busybox, command: [nc, -z, db, "5433"]}]
+  objects:
+    - {apiVersion: v1, kind: Service, metadata: {name: db}, spec: {ports: [{port: 5432}]}}
 fixed-version:
   explanation: >-
     The selector or a claim template has the label helm.sh/chart, chart or app.kubernetes.io/version with a version.

@@ -13,6 +13,7 @@ from attrs import evolve
 
 from clusterproof.checker.k8s.cluster.appliers import Delivery, deliveries
 from clusterproof.checker.k8s.cluster.facts.installing import Installation
+from clusterproof.checker.k8s.cluster.facts.named_objects import named_by
 from clusterproof.checker.k8s.mistakes.notes import Note, note_on
 from clusterproof.checker.k8s.mistakes.rule import ManifestFacts, mistake
 from clusterproof.checker.repository.deployed import Deployed
@@ -20,6 +21,7 @@ from clusterproof.checker.repository.units import CHART, Rendered
 from clusterproof.groups import grouped
 from clusterproof.models.kubernetes.api.refs import Ref
 from clusterproof.models.kubernetes.manifests.hooks import Operation, Phase
+from clusterproof.models.kubernetes.setup.constants.storage import class_of
 
 if TYPE_CHECKING:  # only --from needs to load it
     from clusterproof.checker.k8s.mistakes.changes.comparison import Change
@@ -38,9 +40,14 @@ _OCCASIONS = {Operation.INSTALL: "an installation", Operation.UPGRADE: "this upg
         "afterwards.",
         "guess": "In {occasion}, {tool} may wait for {0:kind}, and creates {1:kind} only afterwards. That the pods "
         "need it is a guess from a command.",
+        "claim": "In a first sync, Argo CD waits until {0:kind} is bound. Its StorageClass waits for a pod of "
+        "{1:kind}, which Argo CD creates only afterwards.",
     },
-    "[[Run {hook:kind} in a later step than {1:kind}.]][[Create {1:kind} no later than {workload:kind}.]]"
-    "[[ Or give it a {copy} of its own, as an earlier hook with another name.]]",
+    {
+        "": "[[Run {hook:kind} in a later step than {1:kind}.]][[Create {1:kind} no later than {workload:kind}.]]"
+        "[[ Or give it a {copy} of its own, as an earlier hook with another name.]]",
+        "claim": "Create {0:kind} in the same wave as {1:kind}.",
+    },
 )
 def created_too_late(facts: ManifestFacts) -> Iterator[Note]:
     """For a change, it gives only the notes on new objects. The new version alone shows the others."""
@@ -102,6 +109,8 @@ def _notes(whole: Installation, unit: Sequence[Delivery], operations: Collection
 
 def _waits(whole: Installation, unit: Sequence[Delivery], operation: Operation) -> Iterator[Note]:
     last = max(filter(None, (each.step(operation) for each in unit)), default=None)
+    if operation is Operation.SYNC:
+        yield from _early_claims(whole, unit)
     for user in unit:
         if Ref.to(user.written) not in whole.pods or user.step(operation) == last or not _is_awaited(user, operation):
             continue
@@ -110,6 +119,22 @@ def _waits(whole: Installation, unit: Sequence[Delivery], operation: Operation) 
                 yield _note(user, needed, operation, _doubt(user, operation) if is_certain else "guess")
             elif (server := whole.only_server_of(needed)) and whole.comes_after(server, user, operation):
                 yield _note(user, server, operation, "guess")  # the pods of an earlier release may answer
+
+
+def _early_claims(whole: Installation, unit: Sequence[Delivery]) -> Iterator[Note]:
+    """Argo CD waits until a claim is bound, and WaitForFirstConsumer binds it only for a pod.
+
+    Source: argoproj/gitops-engine, pkg/health/health_pvc.go
+    """
+    own = {Ref.to(each.written): each for each in unit}
+    for claim in (each for each in whole.manifests.persistent_volume_claims if Ref.to(each) in own):
+        storage_class, ref = class_of(claim, [whole.manifests]), Ref.to(claim)
+        is_reserved = any(each.claim == (ref.namespace, ref.name) for each in whole.manifests.persistent_volumes)
+        if storage_class is None or not storage_class.waits or claim.volume_name or is_reserved:
+            continue
+        users = [owner for owner, spec in whole.pods.items() if ref in named_by(spec, owner.namespace)]
+        if users and all(whole.comes_after(each, own[ref], Operation.SYNC) for each in users):
+            yield _note(own[ref], users[0], Operation.SYNC, "claim")
 
 
 def _note(user: Delivery, needed: Ref, operation: Operation, case: str) -> Note:
@@ -130,10 +155,13 @@ def _note(user: Delivery, needed: Ref, operation: Operation, case: str) -> Note:
 def _is_awaited(user: Delivery, operation: Operation) -> bool:
     """Whether the next step may begin only when the pods of an object are ready or have finished."""
     step, kind = user.step(operation), user.written.kind
-    if step is None or kind == "CronJob" or user.written.value("spec.updateStrategy.type") == "OnDelete":
+    is_on_delete = user.written.value("spec.updateStrategy.type") == "OnDelete"
+    if step is None or kind == "CronJob":
         return False
-    if operation is Operation.SYNC:
-        return True
+    if operation is Operation.SYNC:  # source: argoproj/gitops-engine, pkg/health
+        return not (is_on_delete and kind == "DaemonSet")
+    if is_on_delete:
+        return False
     if step.phase is not Phase.MAIN:
         return kind in ("Job", "Pod")
     settings = user.deployer.part("spec", operation.value)
@@ -144,13 +172,9 @@ def _is_awaited(user: Delivery, operation: Operation) -> bool:
 
 def _doubt(user: Delivery, operation: Operation) -> str:
     """The case for a wait that depends on what the input does not show; empty for a certain one."""
-    if user.deployer.kind:
-        return ""
-    if operation is Operation.SYNC:
-        return "" if user.unit else "tool"  # single files may belong to several Applications
-    if not user.is_hook:
+    if not (user.deployer.kind or operation is Operation.SYNC or user.is_hook):
         return "wait"
-    return "" if user.unit and user.unit.applied_by == "helm" else "tool"
+    return "" if user.is_certainly_run_by(operation) else "tool"
 
 
 def _tool(user: Delivery, operation: Operation) -> str:

@@ -6,6 +6,7 @@ from clusterproof.checker.k8s.mistakes.rule import ManifestFacts, Rule, rules_in
 from clusterproof.checker.k8s.mistakes.rules import (
     certificates,
     cold_starts,
+    deletions,
     order,
     policies,
     ports,
@@ -17,5 +18,5 @@ from clusterproof.checker.k8s.mistakes.rules import (
 )
 
 OF_ONE_VERSION: Sequence[Rule[ManifestFacts]] = rules_in(
-    certificates, selectors, policies, validation, reading, resources, releases, ports, cold_starts, order
+    certificates, selectors, policies, validation, reading, resources, releases, ports, cold_starts, order, deletions
 )

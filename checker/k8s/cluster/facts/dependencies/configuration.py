@@ -24,6 +24,7 @@ _LINK = re.compile(r"(\w+)_SERVICE_HOST", re.ASCII)
 """The variable that the kubelet sets for each Service of a namespace. Source: pkg/kubelet/envvars"""
 _MAX_VALUE_LENGTH, _MAX_VARIABLES = 1000, 500
 """Limits on variable expansion, so that a hostile text cannot grow without bound."""
+_POD_SPECS = {"Pod": ("spec",), "CronJob": ("spec", "jobTemplate", "spec", "template", "spec")}
 _Store = tuple[str, str, str]
 """The kind, namespace and name of a ConfigMap or Secret."""
 
@@ -40,6 +41,8 @@ class Setting:
     """The ConfigMap or Secret that it comes from, if the container takes all of its keys."""
     is_of_kubelet: bool = False
     """Whether it is a probe that the kubelet sends itself."""
+    has_default_number: bool = False
+    """Whether a command has a number only as in ${PORT:-80}, where a Secret that was not read may have another."""
     directory: str = ""
     """Where a file is mounted with all others of its store; empty if the manifest chooses it by its key."""
 
@@ -73,7 +76,7 @@ class Configurations:
 
     def of(self, workload: WrittenObject) -> Iterator[Configuration]:
         """The configuration of each container and init container."""
-        path = ("spec",) if workload.kind == "Pod" else ("spec", "template", "spec")
+        path = _POD_SPECS.get(workload.kind, ("spec", "template", "spec"))
         spec = _child(workload.node, *path)
         volumes = {_text(each, "name"): each for each in _items(spec, "volumes")}
         for kind in ("initContainers", "containers"):
@@ -92,7 +95,9 @@ class Configurations:
             scripts = [each.text for each in files if re.search(rf"/{re.escape(each.name)}(?![\w.-])", text)]
             scripts = [each for each in scripts if each.startswith("#!") or ".sh" in text]
             source = _source_of(workload, (*path, key), words[-1] if words else container)
-            return Setting(name=name, text=_expanded("\n".join([text, *scripts]), variables), source=source)
+            text = "\n".join([text, *scripts])
+            has_default = any((each[3] or "").isdecimal() for each in _VARIABLE.finditer(text))
+            return Setting(name=name, text=_expanded(text, variables), source=source, has_default_number=has_default)
 
         probes = []
         for name in PROBES:

@@ -7,9 +7,11 @@ from collections.abc import Mapping
 
 from clusterproof.data_classes import frozen
 
-_AFTER_HOST = re.compile(r"""["']?(?::|/|\s+)["']?(?:(\d{1,5})(?![\w.])|\$)""")
+_AFTER_HOST = re.compile(r"""["']?(?::|/|\s+)["']?(?:(\d{1,5})(?![\w.>])|\$)""")
 """Matches `db:5432`, `nc db 5432` and `/dev/tcp/db/5432`, and a variable in the place of the number."""
 _OPTION = re.compile(r"""(?<!\S)(?:-[pP]|--port)[ =]?["']?(?:(\d{1,5})(?![\w.])|\$)""")
+_TAKES_A_PORT = re.compile(r"nc|ncat|netcat|telnet")
+"""Programs for which the word after the host is the port."""
 _DEFAULTS = {
     r"pg_isready|psql": ("5432", "PGPORT"),
     r"mysql.*|mariadb.*": ("3306", "MYSQL_TCP_PORT"),
@@ -30,6 +32,8 @@ class Destination:
     """None if it names none, or one that is not known."""
     has_unknown_port: bool = False
     """Whether the port is in a variable whose value the manifests do not have."""
+    is_certain: bool = False
+    """Whether the call is always made, and the command itself has its port, so that no unread setting changes it."""
     is_lookup: bool = False
     """Whether it only asks DNS for the addresses."""
     names_a_pod: bool = False
@@ -44,8 +48,20 @@ def destination_of(program: str, host: re.Match[str], service: str, variables: M
     return Destination(
         port=int(port) if port and is_number else None,
         has_unknown_port=port is not None and not is_number,
+        is_certain=is_number and _has_its_port(program, host),
         names_a_pod=names_a_pod(host[0], service),
     )
+
+
+def _has_its_port(program: str, host: re.Match[str]) -> bool:
+    """A client's default yields to its variables and files. For the clients of MySQL, -p is the password."""
+    before, after = host.string[: host.start()], _AFTER_HOST.match(host.string, host.end())
+    if before.endswith(("://", "/dev/tcp/")):
+        return True
+    if after:
+        return ":" in after[0] or bool(_TAKES_A_PORT.fullmatch(program))
+    option = _OPTION.search(host.string)
+    return option is not None and not (option[0].startswith("-p") and re.match(r"mysql|mariadb|wget|curl", program))
 
 
 def names_a_pod(host: str, service: str) -> bool:

@@ -68,6 +68,8 @@ _KUBECTL_REQUEST = re.compile(
 _KUBECTL_ELSEWHERE = re.compile(r"\s(?:--(?:client|local|dry-run|help|kubeconfig|context|server)|-s)\b|KUBECONFIG=")
 """With these options, kubectl may ask another cluster, or none."""
 
+BRANCH = re.compile(r"\b(?:if|case)\s")
+"""A script may skip a call that follows one of these words, as in a first installation."""
 API_HOST = "kubernetes.default.svc"
 _API_SERVICE = api.Service(metadata=api.ObjectMeta(name="kubernetes"), source=api.Source("", 0))
 
@@ -123,15 +125,7 @@ class Hosts:
 
     def called(self, script: str, namespace: str, variables: Mapping[str, str] = _NO_VARIABLES) -> Iterator[Call]:
         """The Services that a script connects to, or at least names as hosts. variables: its environment."""
-        script = _COMMENT.sub("", _OWN_NAMESPACE.sub(namespace, script)).replace("\\\n", " ")
-        script = _FILE_CONTENT.sub("$FILE", script)
-        statements, stops_on_failure = re.split(r"[\n;]", script.rstrip("; \n")), _STOPS_ON_FAILURE.search(script)
-        given_up = set() if _ENDS_WITH_ERROR.search(script) else {*_in_loops_that_give_up(statements)}
-        for number, statement in enumerate(statements, 1):
-            sets_exit_code = stops_on_failure or number == len(statements) or waits(statement)
-            ends_condition = "".join(statements[number : number + 1]).split()[:1] == ["do"]
-            may_fail = _IGNORES_FAILURE.search(statement) or (ends_condition and _WAITS_FOR_FAILURE.search(statement))
-            is_certain = bool(sets_exit_code) and not may_fail and number not in given_up
+        for statement, is_certain in statements_of(_OWN_NAMESPACE.sub(namespace, script)):
             for command in _SEPARATOR.split(statement):
                 words = (word.strip("\"'(") for word in command.split())
                 program = next((word for word in words if not _BEFORE_PROGRAM.fullmatch(word)), "").rpartition("/")[2]
@@ -169,6 +163,18 @@ class Hosts:
             service = self.service(match[0], namespace)
             if service is not None:
                 yield match, service
+
+
+def statements_of(script: str) -> Iterator[tuple[str, bool]]:
+    """The statements of a script, each with whether the script cannot succeed while that statement fails."""
+    script = _FILE_CONTENT.sub("$FILE", _COMMENT.sub("", script).replace("\\\n", " "))
+    statements, stops_on_failure = re.split(r"[\n;]", script.rstrip("; \n")), _STOPS_ON_FAILURE.search(script)
+    given_up = set() if _ENDS_WITH_ERROR.search(script) else {*_in_loops_that_give_up(statements)}
+    for number, statement in enumerate(statements, 1):
+        sets_exit_code = stops_on_failure or number == len(statements) or waits(statement)
+        ends_condition = "".join(statements[number : number + 1]).split()[:1] == ["do"]
+        may_fail = _IGNORES_FAILURE.search(statement) or (ends_condition and _WAITS_FOR_FAILURE.search(statement))
+        yield statement, bool(sets_exit_code) and not may_fail and number not in given_up
 
 
 def waits(script: str) -> bool:

@@ -9,6 +9,7 @@ from clusterproof.checker.k8s.cluster.facts.dependencies.blocks import may_be_bl
 from clusterproof.checker.k8s.cluster.facts.dependencies.checks import merged_manifests, quorums_in
 from clusterproof.checker.k8s.cluster.facts.dependencies.cycles import Cycles
 from clusterproof.checker.k8s.cluster.facts.dependencies.dependency import Dependency, service_name
+from clusterproof.checker.k8s.cluster.facts.dependencies.destinations import Destination
 from clusterproof.checker.k8s.cluster.facts.dependencies.discovery import Dependencies
 from clusterproof.checker.k8s.cluster.facts.dependencies.infrastructure import uses_cluster_dns
 from clusterproof.checker.k8s.cluster.facts.dependencies.modelled import effect_of
@@ -32,7 +33,8 @@ class Obstacle(Enum):
     """Why a workload may lack what it needs although the Service answers. Each completes the word "although"."""
 
     ONE_POD = "it calls a single pod of that Service"
-    OTHER_PORT = "it calls a port that the Service does not have"
+    CLOSED_PORT = "it calls a port that the Service does not have"
+    OTHER_PORT = "it calls a port that the Service does not name for TCP"
     UNKNOWN_PORT = "the port that it calls is not in the manifests"
     KUBELET = "the kubelet sends that probe, and cannot look up the names of Services"
     OTHER_DNS = "its pods do not use the DNS of the cluster"
@@ -69,6 +71,7 @@ def _obstacles(need: Dependency, manifests: api.Manifests, serving: Collection[s
     found = {
         Obstacle.KUBELET: any(each.is_of_kubelet for each in calls),
         Obstacle.ONE_POD: any(each.names_a_pod for each in calls),
+        Obstacle.CLOSED_PORT: closed_calls(need, service),
         Obstacle.OTHER_PORT: service.ports and any(each.port not in (None, *ports) for each in calls),
         Obstacle.UNKNOWN_PORT: any(each.has_unknown_port for each in calls),
         Obstacle.OTHER_DNS: calls and not uses_cluster_dns(client),
@@ -81,6 +84,16 @@ def _obstacles(need: Dependency, manifests: api.Manifests, serving: Collection[s
     wanted = filter(None, called) if called and all(called) else (each.port for each in service.ports)
     if may_be_blocked(manifests, need, [*wanted] or [None]):
         yield Obstacle.POLICY
+
+
+def closed_calls(need: Dependency, service: api.Service) -> list[Destination]:
+    """The calls of a port that nothing forwards. The pods of a headless Service may listen on any port."""
+    if service.cluster_ip == "None" or not service.ports:
+        return []
+    ports = (None, *(each.port for each in service.ports))
+    return [
+        each for each in need.destinations if each.port not in ports and not (each.names_a_pod or each.is_of_kubelet)
+    ]
 
 
 def _open_ports(service: api.Service, specs: Sequence[api.PodSpec]) -> dict[int, int]:
