@@ -64,6 +64,7 @@ it first reports these mistakes:
 | fails | `wrong-selector`, `missing-backend`, `blocked-address`; `never-answers` for a port name that no pod has |
 | fails | `invalid-field`, `unknown-field` and `removed-api`, for a [refused object](inputs.md#validation) |
 | fails | `created-too-late`, for [a chart alone or a new object](repositories.md#the-order-of-an-installation) |
+| fails | `deleted-too-early`, for [a needed object](repositories.md#objects-that-are-deleted); `closed-port` |
 | fails with `--from` | `refused-update`, `lost-name` |
 | fails with `--from` | a Service that [no longer answers](changes.md#a-service-that-no-longer-answers) |
 | `PROVED, but` | `missing-object`; it only warns for a Secret that may have been renamed |

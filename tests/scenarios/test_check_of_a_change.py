@@ -33,11 +33,13 @@ from support.kubernetes.builder import (
 )
 
 from clusterproof.checker.cli import main
+from clusterproof.checker.k8s.recovery import change
 from clusterproof.checker.k8s.recovery.group_keys import GroupKeys
 from clusterproof.checker.k8s.recovery.plan import EventPlan, WorkloadGroup
 from clusterproof.checker.k8s.recovery.planning import events_subject
 from clusterproof.checker.request.request import Request
 from clusterproof.checker.request.subject import Preparation
+from clusterproof.checker.results.stop_reason import StoppedBy
 
 pytestmark = pytest.mark.usefixtures("in_empty_folder")
 
@@ -265,3 +267,30 @@ def test_the_comment_says_if_recovery_was_not_asked() -> None:
     run_on("check --from=old.yaml --event=upgrade --property=replicas-converge --comment=out.md", WEB, BLOCKING)
 
     assert all(each in Path("out.md").read_text().splitlines()[0] for each in ("replicas-converge", "not checked"))
+
+
+@pytest.mark.slow
+@pytest.mark.parametrize(("was_flawed", "seconds", "code"), [(True, None, 0), (False, None, 1), (True, 0.0, 3)])
+def test_a_finding_is_not_new_without_the_earlier_answer(
+    monkeypatch: pytest.MonkeyPatch, was_flawed: bool, seconds: float | None, code: int
+) -> None:
+    """The search of the new version may leave no time for the earlier one."""
+    with_time_left = change.with_time_left
+
+    def shortened(subject, bounds, preparation):
+        return with_time_left(subject, attrs.evolve(bounds, seconds=seconds), preparation)
+
+    monkeypatch.setattr(change, "with_time_left", shortened)
+    Path("old.yaml").write_text(as_text(WEB, BLOCKING) if was_flawed else as_text(WEB))
+
+    assert run_on("check --event=drain --from=old.yaml", SCALED, BLOCKING).code == code
+
+
+@pytest.mark.slow
+def test_a_finding_is_not_new_after_an_interrupt(monkeypatch: pytest.MonkeyPatch) -> None:
+    """The earlier version is then not searched at all, but a workload that it lacks cannot have failed in it."""
+    monkeypatch.setattr(change, "_stops", lambda _: {StoppedBy.USER})
+    for old, code in ((WEB, BLOCKING), 3), ((CART,), 1):
+        Path("old.yaml").write_text(as_text(*old))
+
+        assert run_on("check --event=drain --from=old.yaml", SCALED, BLOCKING).code == code

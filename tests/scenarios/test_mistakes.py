@@ -14,9 +14,12 @@ from support.harness.commands import Ran, run_on
 from support.kubernetes.builder import (
     Object,
     as_text,
+    budget,
     claim,
     ingress,
+    init,
     job,
+    node,
     said,
     service,
     spread,
@@ -373,3 +376,45 @@ def test_the_pods_of_an_operator_may_have_more_labels() -> None:
     ran = run([made, front], old=[workload(), front])
 
     assert mistakes_of(ran) == ["warns wrong-selector"]
+
+
+@pytest.mark.parametrize(("wait", "code", "effect"), [("", 1, "fails"), (" || true", 0, "warns")])
+def test_a_deleted_job_qualifies_the_cells(wait: str, code: int, effect: str) -> None:
+    """The mistake can be accepted, and an earlier baseline cannot tell whether it is new."""
+    web = workload(pod=init(f"kubectl wait --for=condition=complete job/migrate{wait}"))
+    crash, expiring = "check --event=container-crash", job(ttlSecondsAfterFinished=60)
+    Path("old.json").write_text(run_on(crash, web, job()).json_text.replace('"supplied"', '"other"'))
+
+    found = run_on(crash, web, expiring)
+
+    assert (found.code, found.cell()["shown"]) == (code, "PROVED, but")
+    assert [(each["code"], each["effect"]) for each in found.data["mistakes"]] == [("deleted-too-early", effect)]
+    assert run_on(f"{crash} --accept=web:deleted-too-early", web, expiring).code == 0
+    assert run_on(f"{crash} --baseline=old.json", web, expiring).code == 0
+
+
+@pytest.mark.parametrize("options", ["", "--set=dependencies=on"])
+def test_a_closed_port_leaves_no_plain_proof(options: str) -> None:
+    """The cell of the client keeps a caveat, also if the search follows the wait."""
+    web = workload(pod=init("nc -z cart 81"))
+
+    found = run_on(f"check --event=container-crash {options}", web, CART, service("cart"))
+
+    assert (found.code, found.cell()["shown"]) == (1, "PROVED, but")
+
+
+def test_an_unknown_kind_is_nothing_to_check() -> None:
+    """A ConfigMap beside it changes nothing, unless the kind is known to have no pods."""
+    settings = thing("ConfigMap", "web")
+
+    assert run_on("check", thing("Service", "web", "serving.knative.dev/v1"), settings).code == 2
+    assert run_on("check", thing("ServiceMonitor", "web", "monitoring.coreos.com/v1"), settings).code == 0
+
+
+@pytest.mark.parametrize(("pod", "code"), [({}, 0), (init("until nc -z cart 80; do sleep 1; done"), 3)])
+def test_a_named_drain_is_not_proved_beside_a_wait(pod: Object, code: int) -> None:
+    """The first new pod may wait, and the budget then holds the second."""
+    drain = "check --drain=n1 --property=drain-is-not-blocked --fault=crash-container=0 --fault=stop-control-plane=0"
+    objects = workload(pod=pod, replicas=2), budget(), CART, service("cart")
+
+    assert run_on(drain, *objects, nodes=[node("n1"), node("n2")]).code == code

@@ -43,7 +43,7 @@ def without_unused_objects(inputs: Inputs, request: Request) -> Inputs:
         for each in inputs.applied
     )
     left_out = len(objects_to_check(inputs.applied)) - len(objects_to_check(applied))
-    if not left_out:
+    if not left_out or not objects_to_check(applied):  # an empty model would pass
         return inputs
     line = DetailLine(f"The model leaves out {counted(left_out, 'object')}: unused ConfigMaps and Services.")
     return attrs.evolve(inputs, applied=applied, assumed=(*inputs.assumed, line))

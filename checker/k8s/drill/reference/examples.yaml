@@ -193,7 +193,8 @@ no-answer:
 refused-update:
   explanation: >-
     The change edits an immutable field. A Job counts only if a tool keeps it in the cluster.
-    It is a question if an earlier hook of the same unit has the right to delete the object.
+    It is a question if an earlier hook of the same unit has the right to delete the object, and a command that
+    may do so or a shell script that was not read.
   before: {}
   service: {spec: {clusterIP: None}}
 lost-name:
@@ -735,6 +736,7 @@ missing-object:
 created-too-late:
   explanation: >-
     Helm, Flux or Argo CD waits for pods that need an object of a later hook or sync wave.
+    Argo CD also waits for a claim whose class binds it only for a pod of a later wave.
     It only warns if an earlier release may have left the object, or if the wait is not certain.
   workload: {metadata: {annotations: {argocd.argoproj.io/sync-wave: "-1"}}}
   pod: {serviceAccountName: web}

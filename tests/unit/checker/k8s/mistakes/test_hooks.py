@@ -3,22 +3,25 @@
 from __future__ import annotations
 
 import pytest
-from support.kubernetes.builder import Object, init, job, read, scaled_object, service, thing, with_metadata, workload
+from support.kubernetes.builder import (
+    Object,
+    claim,
+    default_class,
+    init,
+    job,
+    mounts,
+    scaled_object,
+    service,
+    thing,
+    with_metadata,
+    workload,
+)
+from support.kubernetes.deployers import ARGO, FLUX, effect, hook, version
 
-from clusterproof.checker.k8s.mistakes.changes.comparison import compare
 from clusterproof.checker.k8s.mistakes.changes.version import Version
-from clusterproof.checker.k8s.mistakes.of_change import with_mistakes_of_change
-from clusterproof.checker.k8s.mistakes.of_manifests import mistakes_in
-from clusterproof.checker.repository.deployed import Deployed
-from clusterproof.checker.repository.gitops.ignored_fields import without_ignored_replicas
-from clusterproof.checker.repository.units import CHART, FILES, Rendered, Unit
-from clusterproof.checker.request.inputs import Inputs
-from clusterproof.checker.request.request import Request
-from clusterproof.models.kubernetes.api import Source
-from clusterproof.models.kubernetes.manifests.managed_cluster import managed_topology
-from clusterproof.models.kubernetes.manifests.resources import Resource
+from clusterproof.checker.repository.units import CHART, FILES
 
-ARGO, FLUX, RBAC = "Application", "HelmRelease", "rbac.authorization.k8s.io/v1"
+RBAC = "rbac.authorization.k8s.io/v1"
 AS_SHOP = {"serviceAccountName": "shop"}
 ACCOUNT, JOB, WEB, CART = thing("ServiceAccount", "shop"), job(pod=AS_SHOP), workload(pod=AS_SHOP), workload("cart")
 WAIT = {"name": "wait", "image": "tools:1", "command": ["sh", "-c", "until nc -z cart 80; do sleep 1; done"]}
@@ -30,10 +33,6 @@ SOMETIMES = init('if [ "$UPGRADE" ]; then until nc -z cart 80; do sleep 1; done;
 SERVED = [CART, service("cart", {"app": "cart"})]
 
 
-def hook(manifest: Object, when: str = "pre-install", weight: int = 0) -> Object:
-    return with_metadata(manifest, annotations={"helm.sh/hook": when, "helm.sh/hook-weight": str(weight)})
-
-
 def wave(manifest: Object, number: int) -> Object:
     annotations = manifest["metadata"]["annotations"] | {"argocd.argoproj.io/sync-wave": str(number)}
     return with_metadata(manifest, annotations=annotations)
@@ -41,26 +40,6 @@ def wave(manifest: Object, number: int) -> Object:
 
 def external(**target: str) -> Object:
     return thing("ExternalSecret", "keys", "external-secrets.io/v1", spec={"target": target})
-
-
-def version(kind: str, *units: list[Object], **spec: object) -> Version:
-    """Return the units of one folder. spec: that of their deployers."""
-    rendered = []
-    for number, objects in enumerate(units):
-        name = f"unit-{number}"
-        deployer, *own = (Resource.of_value(e, Source(name, 1)) for e in (thing(kind, name, spec=spec), *objects))
-        rendered.append(Rendered(Unit(kind, name), own, declared_by=None if kind in (CHART, FILES) else deployer))
-    manifests = without_ignored_replicas(read(*(each for unit in units for each in unit)), rendered)
-    return Version(manifests=manifests, folders={".": Deployed(units=rendered)})
-
-
-def effect(new: Version, old: Version | None = None, code: str = "created-too-late") -> str:
-    """Return what the mistakes with a code do to a check."""
-    topology = managed_topology()
-    found = mistakes_in(Inputs(applied=(new.manifests,), topology=topology, folders=(new.folders["."],)), Request())
-    if old is not None:
-        found = with_mistakes_of_change(found, compare(old, new, topology.kubernetes_version, lambda: old), Request())
-    return ", ".join(each.consequence.value for each in found if each.code == code)
 
 
 OF_A_CHART: dict[str, tuple[list[Object], str]] = {
@@ -139,12 +118,38 @@ def test_flux_can_be_told_not_to_wait() -> None:
     assert not effect(version(FLUX, [WEB, hook(ACCOUNT, "post-install")], install={"disableWait": True}))
 
 
-def deleter(when: str = "pre-upgrade", role: str = "own", **rule: list[str]) -> list[Object]:
+@pytest.mark.parametrize(("kind", "expected"), [("StatefulSet", "warns"), ("DaemonSet", "")])
+def test_argo_waits_for_a_stateful_set_with_on_delete(kind: str, expected: str) -> None:
+    """Only a DaemonSet with that strategy is healthy at once."""
+    store = workload(kind=kind, pod=AS_SHOP, updateStrategy={"type": "OnDelete"})
+
+    assert effect(version(ARGO, [store, wave(ACCOUNT, 1)])) == expected
+
+
+@pytest.mark.parametrize(
+    ("others", "expected"),
+    [
+        ([default_class()], "warns"),
+        ([default_class() | {"volumeBindingMode": "Immediate"}], ""),
+        ([], ""),
+        ([default_class(), wave(job(pod=mounts("data")), -1)], ""),
+    ],
+)
+def test_argo_waits_for_an_early_claim(others: list[Object], expected: str) -> None:
+    """Its class must be known to wait for a pod, and no pod may come in time."""
+    assert effect(version(ARGO, [wave(claim("data"), -1), workload(pod=mounts("data")), *others])) == expected
+
+
+DELETE = "kubectl delete deployment cart"
+
+
+def deleter(when: str = "pre-upgrade", role: str = "own", script: str = DELETE, **rule: list[str]) -> list[Object]:
     """Return a hook with its rights."""
     rules = [{"apiGroups": ["apps"], "resources": ["deployments"], "verbs": ["delete"], **rule}]
     subjects = [{"kind": "ServiceAccount", "name": "shop"}]
     binding = thing("RoleBinding", "own", RBAC, roleRef={"kind": "ClusterRole", "name": role}, subjects=subjects)
-    return [hook(each, when) for each in (JOB, thing("ClusterRole", "own", RBAC, rules=rules), binding)]
+    own = job(pod=AS_SHOP, container={"command": ["sh", "-c", script]})
+    return [hook(each, when) for each in (own, thing("ClusterRole", "own", RBAC, rules=rules), binding)]
 
 
 @pytest.mark.parametrize(
@@ -160,10 +165,14 @@ def deleter(when: str = "pre-upgrade", role: str = "own", **rule: list[str]) -> 
         (deleter(apiGroups=[""], resources=["*"]), [], "fails"),
         (deleter(role="edit"), [], "warns"),
         (deleter(role="view"), [], "fails"),
+        (deleter(script="/app migrate"), [], "fails"),
+        (deleter(script="kubectl delete deployment web"), [], "fails"),
+        (deleter(script="kubectl delete deployment -l tier=shop"), [], "warns"),
+        (deleter(script="/scripts/prepare.sh"), [], "warns"),
     ],
 )
 def test_a_hook_may_delete_what_cannot_be_updated(own: list[Object], other: list[Object], expected: str) -> None:
-    """Only an earlier hook of the same unit, with the right to delete that very object, excuses a refused update."""
+    """Only an earlier hook of the same unit, with the right and a command to delete that object, excuses it."""
     new = version(CHART, [workload("cart", selector={"app": "basket"}), *own], other)
 
     assert effect(new, version(CHART, [CART]), "refused-update") == expected

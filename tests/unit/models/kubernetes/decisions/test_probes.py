@@ -9,7 +9,8 @@ import pytest
 from hypothesis import given
 from hypothesis import strategies as st
 
-from clusterproof.models.kubernetes.api import Probe
+from clusterproof.models.kubernetes.api import Container, PodSpec, Probe
+from clusterproof.models.kubernetes.decisions.failing_starts import early_kill
 from clusterproof.models.kubernetes.decisions.probes import (
     PROBE_KINDS,
     ProbedContainer,
@@ -96,3 +97,13 @@ def test_one_container_makes_a_pod_fail_and_all_make_it_succeed(probes: list[Pro
     assert all(first_failure_seconds(probes) <= seconds_until_failure(probe) for probe in probes)
     assert all(first_success_seconds(probes) >= first_success_seconds([probe]) for probe in probes)
     assert first_success_seconds([]) == 0
+
+
+@pytest.mark.parametrize("timeout", [1, 2, 5])
+def test_a_timeout_postpones_no_kill_of_a_container_that_refuses_connections(timeout: int) -> None:
+    """Thirty attempts, one every two seconds, end after 58 seconds."""
+    probe = Probe(period_seconds=2, timeout_seconds=timeout, failure_threshold=30)
+    spec = PodSpec(containers=(Container(name="web", image="web:1", startup_probe=probe),))
+
+    assert early_kill(spec, 58) is None
+    assert early_kill(spec, 59).allowed_seconds == 58
