@@ -39,6 +39,29 @@ def test_the_pods_of_a_paused_deployment_have_their_own_rules():
     assert run_on(LOST, *nodes, edited, *pods_of(PAUSED, "n1", "n2")).cell()["shown"] == "PROVED"
 
 
+def test_the_pods_of_a_paused_deployment_have_their_own_needs():
+    """Neither the ConfigMap nor the requests of the template count."""
+    reads, whole_list = (
+        {"envFrom": [{"configMapRef": {"name": "gone"}}]},
+        stored(thing("ConfigMap", "kube-root-ca.crt")),
+    )
+    edited = stored(sized("web", 8000, 2, paused=True, container=reads))
+    needy = pods_of(sized("web", 100, 2, container=reads), "n1", "n2")
+
+    assert run_on(LOST, *NODES, whole_list, edited, *pods_of(PAUSED, "n1", "n2")).code == 0
+    assert broken_now(run_on(LOST, *NODES, whole_list, PAUSED, *needy)) == ["rollout-now"]
+
+
+@pytest.mark.parametrize(("jobs", "expected"), [(["other"], ["rollout-now"]), (["migrate"], []), ([], [])])
+def test_the_job_that_pods_wait_for_may_be_gone(jobs, expected):
+    """A dump without any Job may not have listed them."""
+    web = stored(sized("web", 100, pod=builder.init("kubectl wait --for=condition=complete job/migrate")))
+
+    assert (
+        broken_now(run_on(CRASH, *NODES, web, pod_of(web, "n1"), *(stored(builder.job(e)) for e in jobs))) == expected
+    )
+
+
 @pytest.mark.parametrize(("size", "code"), [(1000, 0), (150, 1)])
 def test_a_rollout_that_is_paused_midway_keeps_its_surge_pod(size, code):
     """Two small workers hold the two replicas, but not the three pods."""

@@ -187,12 +187,22 @@ def with_paused_pods(manifests: api.Manifests, present: Present) -> api.Manifest
         template, spec = workload.template, workload.template.spec
         if real.pods:
             spec = attrs.evolve(spec, **{name: getattr(api.PodSpec(), name) for name in _SCHEDULING_FIELDS})
+            spec = attrs.evolve(spec, containers=tuple(_no_larger_than(real.pods, each) for each in spec.containers))
             successor = Successor.of(spec, real.pods)
             spec = successor.with_all_rules(successor.with_tolerations(spec))
         replicas = max(workload.replicas, len(real.pods) + real.unlisted)
         return attrs.evolve(workload, template=attrs.evolve(template, spec=spec), replicas=replicas, was_running=True)
 
     return with_each_workload(manifests, changed)
+
+
+def _no_larger_than(pods: Sequence[PodStatus], container: api.Container) -> api.Container:
+    """`with_successors` adds what the pods request beyond their template."""
+    own = [each.resources[container.name].requests for each in pods if container.name in each.resources]
+    if not own:
+        return container
+    requests = {name: min(amount, max(e.get(name, 0) for e in own)) for name, amount in container.requests.items()}
+    return attrs.evolve(container, requests=requests)
 
 
 def unhealthy_nodes(topology: api.Topology) -> dict[str, tuple[api.Taint, ...]]:

@@ -14,8 +14,9 @@ from clusterproof.checker.k8s.cluster.comparison.held_drains import (
     refused_evictions,
 )
 from clusterproof.checker.k8s.cluster.comparison.scheduling_rules import rule_contradictions
+from clusterproof.checker.k8s.cluster.facts.installing import Installation
 from clusterproof.checker.k8s.cluster.present.admission import why_down
-from clusterproof.checker.k8s.cluster.present.factors import Obstacle, obstacles_among
+from clusterproof.checker.k8s.cluster.present.factors import Factor, Obstacle, obstacles_among
 from clusterproof.checker.k8s.cluster.present.health import MIN_STARTING_SECONDS, why_unready
 from clusterproof.checker.k8s.cluster.present.new_pods import references
 from clusterproof.checker.k8s.cluster.present.record import Present, RealWorkload
@@ -147,28 +148,48 @@ def _has_stopped_updating(workload: Workload, real: RealWorkload, present: Prese
 
 def _failing_starts(cluster: Snapshot) -> Iterator[Contradiction]:
     """The model assumes that an unread object exists. A manifest may come with further ones, so none is missing."""
+    installation = Installation(cluster.manifests, deliveries=())
     for workload in workloads_of(cluster.manifests):
-        name, ref = full_name(workload), Ref.to(workload)
-        real, new = cluster.present.workloads[name], placed_pod(workload)
-        if isinstance(workload, api.Pod) or not real.pods:
+        name = full_name(workload)
+        if isinstance(workload, api.Pod) or not cluster.present.workloads[name].pods:
             continue
-        if ref not in cluster.workloads:  # a stand-in names only what the scheduler reads
-            new = as_placed(real.pods[0])
-        elif isinstance(workload, api.StatefulSet):
-            claims = tuple(claim for pod in real.pods for claim in pod.spec.claims)
-            new = attrs.evolve(new, spec=attrs.evolve(new.spec, claims=claims))
-        is_current = real.is_unchanged or real.is_paused  # the template of a paused ReplicaSet is not read
-        found = [
-            each
-            for each in obstacles_among(references(cluster, ref, new))
-            if each.kind is not Obstacle.MISSING or (is_current and _is_listed(each.about, cluster))
-            if each.kind is not Obstacle.MISSING_KEY or ref not in cluster.workloads  # else the search has it
-        ]
-        if found:
+        if found := [*dict.fromkeys((*_obstacles(cluster, workload), *_deleted_jobs(cluster, workload, installation)))]:
             about = name_in_the_cluster(workload, cluster.manifests)
             text = f"New pods of {about} cannot start, because {some_of(map(str, found))}."
             missing = tuple(str(each.about) for each in found if each.kind is Obstacle.MISSING)
             yield Contradiction(codes=("rollout-now",), about=about, text=text, workloads=(name,), missing=missing)
+
+
+def _obstacles(cluster: Snapshot, workload: Workload) -> Iterator[Factor]:
+    """What is wrong with the objects that its next pods name."""
+    ref, real = Ref.to(workload), cluster.present.workloads[full_name(workload)]
+    has_template = ref in cluster.workloads and not real.is_paused
+    pods = [placed_pod(workload)]
+    if not has_template:  # a stand-in names only what the scheduler reads, and a paused template reaches no pod
+        pods = [*{each.revision: as_placed(each) for each in (real.pods if real.is_paused else real.pods[:1])}.values()]
+    elif isinstance(workload, api.StatefulSet):
+        claims = tuple(claim for pod in real.pods for claim in pod.spec.claims)
+        pods = [attrs.evolve(pods[0], spec=attrs.evolve(pods[0].spec, claims=claims))]
+    is_current = real.is_unchanged or real.is_paused
+    return (
+        each
+        for pod in pods
+        for each in obstacles_among(references(cluster, ref, pod))
+        if each.kind is not Obstacle.MISSING or (is_current and _is_listed(each.about, cluster))
+        if each.kind is not Obstacle.MISSING_KEY or not has_template  # else the search has it
+    )
+
+
+def _deleted_jobs(cluster: Snapshot, workload: Workload, installation: Installation) -> Iterator[Factor]:
+    """The Jobs for which its new pods certainly wait, and that a list of all Jobs lacks."""
+    ref = Ref.to(workload)
+    is_current = cluster.present.workloads[full_name(workload)].is_unchanged and ref in cluster.workloads
+    if not (is_current and ref in installation.pods and template_of(workload).spec.init_containers):
+        return
+    for job, is_certain in installation.needs(cluster.written[ref]).items():
+        is_gone = job not in cluster.written and cluster.inventory.exists(job.kind, job.namespace, job.name) is False
+        if job.kind == "Job" and is_certain and is_gone:
+            yield Factor(Obstacle.MISSING, job)
 
 
 def _is_listed(ref: Ref, cluster: Snapshot) -> bool:

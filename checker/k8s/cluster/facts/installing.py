@@ -10,7 +10,7 @@ from clusterproof.checker.k8s.cluster.appliers import Delivery
 from clusterproof.checker.k8s.cluster.facts.dependencies.configuration import Configurations
 from clusterproof.checker.k8s.cluster.facts.dependencies.containers import command_dependencies
 from clusterproof.checker.k8s.cluster.facts.dependencies.dependency import Origin, Purpose
-from clusterproof.checker.k8s.cluster.facts.dependencies.hosts import BRANCH, Hosts, statements_of, waits
+from clusterproof.checker.k8s.cluster.facts.dependencies.hosts import Hosts, statements_of, waits
 from clusterproof.checker.k8s.cluster.facts.named_objects import named_by, needed_by, pods_in
 from clusterproof.checker.k8s.cluster.facts.permissions import pods_may_create
 from clusterproof.data_classes import frozen
@@ -25,6 +25,10 @@ from clusterproof.models.kubernetes.setup.workloads import template_of, workload
 
 _JOB = re.compile(r"""\bjob(?:s|-wr)?(?:\.batch)?[ /]["']?([a-z0-9][-a-z0-9.]*)""")
 """Matches the name of a Job, as kubectl and k8s-wait-for take it."""
+_JOBS_BY_LABELS = re.compile(r"""(?:-l|--selector)[ =]?["']?([\w./-]+=[\w./=,-]+)""")
+_NAMESPACE = re.compile(r"""\s(?:-n|--namespace)[ =]["']?([a-z0-9-]+)""")
+_BRANCH = re.compile(r"\b(?:if|case)\s")
+"""A script may skip a loop that follows one of these words, as in a first installation."""
 _WAITS_FOR_JOB = re.compile(
     r"\A\s*(?:\S*wait_for\.sh\s+)?job(?:-wr)?\s"
     r"|\A(?=.*(?:[cC]omplete|succeeded))\s*(?:(?:\S*/)?kubectl\s.*\bwait\s|until\s+(?!!)|while\s.*(?:!|\s-ne\s))"
@@ -51,15 +55,30 @@ class Installation:
         for container in self._configurations.of(owner):
             # The containers of a Job have to finish like init containers, but their scripts have more branches.
             finishing = evolve(container, runs_to_completion=True, probes=()) if is_job else container
-            always_waits = container.runs_to_completion and waits(BRANCH.split(container.command.text)[0])
+            always_waits = container.runs_to_completion and waits(_BRANCH.split(container.command.text)[0])
             for call in command_dependencies("", finishing, self._hosts, namespace):
                 if not call.is_certain or call.purpose is Purpose.LIVENESS:
                     continue  # a command may only name a host, as for a certificate
                 (certain if always_waits or call.origin is Origin.PROBE else guessed).append(Ref.named(call.service))
             if container.runs_to_completion:
-                for name, is_awaited in _named_jobs(container.command.text):
-                    (certain if is_awaited else guessed).append(Ref("Job", name, namespace))
+                for job, is_awaited in self._named_jobs(container.command.text, namespace):
+                    (certain if is_awaited else guessed).append(job)
         return dict.fromkeys(guessed, False) | dict.fromkeys(certain, True)
+
+    def _named_jobs(self, script: str, own_namespace: str) -> Iterator[tuple[Ref, bool]]:
+        """The Jobs that a script names or selects, each with whether the script succeeds only after that Job has."""
+        for statement in statements_of(script):
+            text = statement.text
+            if not re.search(r"\bjob", text) or re.search(r"--for[= ]delete|\b(?:delete|create)\s+job", text):
+                continue
+            is_awaited = statement.is_unconditional and bool(_WAITS_FOR_JOB.match(text))
+            namespace = next(iter(_NAMESPACE.findall(text)), own_namespace)
+            yield from ((Ref("Job", name, namespace), is_awaited) for name in _JOB.findall(text))
+            for selector in _JOBS_BY_LABELS.findall(text):
+                wanted = {key: value.lstrip("=") for key, _, value in (e.partition("=") for e in selector.split(","))}
+                near = (each for each in self.manifests.jobs if each.metadata.namespace == namespace)
+                jobs = [each for each in near if matches_labels(wanted, each.metadata.labels or each.template.labels)]
+                yield from ((Ref.to(each), is_awaited and len(jobs) == 1) for each in jobs)
 
     def only_server_of(self, needed: Ref) -> Ref | None:
         """The workload behind a Service, if there is exactly one."""
@@ -116,16 +135,6 @@ class Installation:
     @cached_property
     def _hosts(self) -> Hosts:
         return Hosts(self.manifests.services)
-
-
-def _named_jobs(script: str) -> Iterator[tuple[str, bool]]:
-    """The Jobs that a script names, each with whether the script succeeds only after that Job has."""
-    statements = [*statements_of(script)]
-    has_other_ways = any(BRANCH.search(each) or "exit 0" in each for each, _ in statements)
-    for statement, is_certain in statements:
-        is_awaited = is_certain and not has_other_ways and bool(_WAITS_FOR_JOB.match(statement))
-        if not re.search(r"--for[= ]delete|\b(?:delete|create)\s+job", statement):
-            yield from ((name, is_awaited) for name in _JOB.findall(statement))
 
 
 def _may_come_from_elsewhere(maker: Delivery, user: Delivery) -> bool:

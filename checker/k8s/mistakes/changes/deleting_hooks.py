@@ -35,7 +35,8 @@ def deleting_hook(ref: Ref, version: Version) -> Ref | None:
 def _may_delete(container: Configuration, ref: Ref) -> bool:
     """A migration often runs with the wide rights of its controller, so rights alone show nothing."""
     command = container.command.text
-    mounted = {each.name for each in container.files}
+    mounted = {each.name: each.text for each in container.files}
     if any(each.rpartition("/")[2] not in mounted for each in _SCRIPT.findall(command)):
         return True
-    return "delete" in command.lower() and (ref.name in command or bool(_UNNAMED.search(command)))
+    text = "\n".join([command, *(own for name, own in mounted.items() if name in command)])
+    return "delete" in text.lower() and (ref.name in text or bool(_UNNAMED.search(text)))

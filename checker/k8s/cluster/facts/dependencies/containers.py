@@ -10,7 +10,7 @@ from attrs import evolve
 
 from clusterproof.checker.k8s.cluster.facts.dependencies.configuration import Configuration, Configurations, Setting
 from clusterproof.checker.k8s.cluster.facts.dependencies.dependency import Dependency, Origin, Purpose, service_name
-from clusterproof.checker.k8s.cluster.facts.dependencies.hosts import BRANCH, Hosts, waits
+from clusterproof.checker.k8s.cluster.facts.dependencies.hosts import Hosts, waits
 from clusterproof.models.kubernetes import api
 from clusterproof.models.kubernetes.api.written import WrittenObject
 from clusterproof.models.kubernetes.manifests.data_stores import BACKEND_NAMES
@@ -54,9 +54,8 @@ def command_dependencies(
     variables = {each.name: each.text for each in configuration.variables}
 
     def calls(command: Setting, purpose: Purpose, origin: Origin) -> Iterator[Dependency]:
-        is_plain = not (BRANCH.search(command.text) or command.has_default_number)
         for call in hosts.called(command.text, namespace, variables):
-            is_certain = call.destination.is_certain and is_plain
+            is_certain = call.destination.is_certain and not command.has_default_number
             yield Dependency(
                 workload=workload,
                 service=service_name(call.service),

@@ -12,6 +12,11 @@ _AFTER_HOST = re.compile(r"""["']?(?::|/|\s+)["']?(?:(\d{1,5})(?![\w.>])|\$)""")
 _OPTION = re.compile(r"""(?<!\S)(?:-[pP]|--port)[ =]?["']?(?:(\d{1,5})(?![\w.])|\$)""")
 _TAKES_A_PORT = re.compile(r"nc|ncat|netcat|telnet")
 """Programs for which the word after the host is the port."""
+_MAY_BE_DATA = re.compile(
+    r"localhost|127\.0\.0\.1|[?&]\w+=https?:|\s\d+-\d"
+    r"|\s(?:-[HxF]|-d\s*[\"'{]|--(?:header|data|post|resolve|connect-to|proxy))"
+)
+"""Matches a command that tries several ports, or whose address may be a header, a body or the target of a proxy."""
 _DEFAULTS = {
     r"pg_isready|psql": ("5432", "PGPORT"),
     r"mysql.*|mariadb.*": ("3306", "MYSQL_TCP_PORT"),
@@ -56,6 +61,8 @@ def destination_of(program: str, host: re.Match[str], service: str, variables: M
 def _has_its_port(program: str, host: re.Match[str]) -> bool:
     """A client's default yields to its variables and files. For the clients of MySQL, -p is the password."""
     before, after = host.string[: host.start()], _AFTER_HOST.match(host.string, host.end())
+    if _MAY_BE_DATA.search(host.string):
+        return False
     if before.endswith(("://", "/dev/tcp/")):
         return True
     if after:

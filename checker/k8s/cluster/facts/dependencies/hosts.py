@@ -9,6 +9,8 @@ import re
 from collections.abc import Iterable, Iterator, Mapping, Sequence
 from types import MappingProxyType
 
+from attrs import evolve
+
 from clusterproof.checker.k8s.cluster.facts.dependencies.destinations import (
     Destination,
     destination_of,
@@ -68,8 +70,10 @@ _KUBECTL_REQUEST = re.compile(
 _KUBECTL_ELSEWHERE = re.compile(r"\s(?:--(?:client|local|dry-run|help|kubeconfig|context|server)|-s)\b|KUBECONFIG=")
 """With these options, kubectl may ask another cluster, or none."""
 
-BRANCH = re.compile(r"\b(?:if|case)\s")
-"""A script may skip a call that follows one of these words, as in a first installation."""
+_MAY_SKIP_THE_REST = re.compile(r"(?:\A|\b(?:do|then|else)\s|\{)\s*(?:if|case)\s|\(\)\s*\{|\bexit(?: 0|\s*\Z)")
+"""Matches a branch, the head of a function, or an exit without an error."""
+_HAS_ANOTHER_WAY = re.compile(r"\|\|(?!\s*exit [1-9])|(?<!\|)\|(?!\||\s*grep)|&&\s*[\[!]|\]\s*&&|\btest\s|\s(?:#|--\s)")
+"""Matches a statement with a second condition, a pipe that hides its result, a comment, or a further command."""
 API_HOST = "kubernetes.default.svc"
 _API_SERVICE = api.Service(metadata=api.ObjectMeta(name="kubernetes"), source=api.Source("", 0))
 
@@ -82,6 +86,17 @@ class Call:
     is_certain: bool
     """Whether a known client program connects, and the script does not ignore its failure."""
     destination: Destination = Destination()
+
+
+@frozen
+class Statement:
+    """A part of a script between semicolons or ends of lines."""
+
+    text: str
+    is_certain: bool
+    """Whether the script does not ignore its failure."""
+    is_unconditional: bool
+    """Whether the script also has no way around it. Only such a statement can make a mistake certain."""
 
 
 class Hosts:
@@ -125,11 +140,13 @@ class Hosts:
 
     def called(self, script: str, namespace: str, variables: Mapping[str, str] = _NO_VARIABLES) -> Iterator[Call]:
         """The Services that a script connects to, or at least names as hosts. variables: its environment."""
-        for statement, is_certain in statements_of(_OWN_NAMESPACE.sub(namespace, script)):
-            for command in _SEPARATOR.split(statement):
+        for statement in statements_of(_OWN_NAMESPACE.sub(namespace, script)):
+            for command in _SEPARATOR.split(statement.text):
                 words = (word.strip("\"'(") for word in command.split())
                 program = next((word for word in words if not _BEFORE_PROGRAM.fullmatch(word)), "").rpartition("/")[2]
-                yield from self._called(program, command, namespace, variables, is_certain=is_certain)
+                for call in self._called(program, command, namespace, variables, is_certain=statement.is_certain):
+                    is_certain = call.destination.is_certain and statement.is_unconditional
+                    yield evolve(call, destination=evolve(call.destination, is_certain=is_certain))
 
     def _called(
         self, program: str, command: str, namespace: str, variables: Mapping[str, str], *, is_certain: bool
@@ -165,16 +182,21 @@ class Hosts:
                 yield match, service
 
 
-def statements_of(script: str) -> Iterator[tuple[str, bool]]:
-    """The statements of a script, each with whether the script cannot succeed while that statement fails."""
+def statements_of(script: str) -> Iterator[Statement]:
+    """The statements of a script, without its lines of comments."""
     script = _FILE_CONTENT.sub("$FILE", _COMMENT.sub("", script).replace("\\\n", " "))
     statements, stops_on_failure = re.split(r"[\n;]", script.rstrip("; \n")), _STOPS_ON_FAILURE.search(script)
     given_up = set() if _ENDS_WITH_ERROR.search(script) else {*_in_loops_that_give_up(statements)}
+    may_be_skipped = False
+    last_way_out = max((n for n, each in enumerate(statements[:-1], 1) if _LEAVES_LOOP.search(each)), default=0)
     for number, statement in enumerate(statements, 1):
         sets_exit_code = stops_on_failure or number == len(statements) or waits(statement)
         ends_condition = "".join(statements[number : number + 1]).split()[:1] == ["do"]
         may_fail = _IGNORES_FAILURE.search(statement) or (ends_condition and _WAITS_FOR_FAILURE.search(statement))
-        yield statement, bool(sets_exit_code) and not may_fail and number not in given_up
+        is_certain = bool(sets_exit_code) and not may_fail and number not in given_up
+        may_be_skipped |= bool(_MAY_SKIP_THE_REST.search(statement))
+        has_a_way_around = may_be_skipped or number < last_way_out or _HAS_ANOTHER_WAY.search(statement)
+        yield Statement(statement, is_certain, is_unconditional=is_certain and not has_a_way_around)
 
 
 def waits(script: str) -> bool:

@@ -13,7 +13,7 @@ from clusterproof.checker.repository.units import CHART, FILES
 
 READS = {"envFrom": [{"secretRef": {"name": "keys"}}]}
 WEB, READER, KEYS = workload(container=READS), job(container=READS), thing("Secret", "keys", stringData={"a": "b"})
-EXPIRING = job(ttlSecondsAfterFinished=60)
+EXPIRING = with_metadata(job(ttlSecondsAfterFinished=60), labels={"app": "shop"})
 WAIT = "kubectl wait --for=condition=complete job/migrate"
 WAITER = workload(pod=init(WAIT))
 
@@ -81,6 +81,10 @@ def test_a_deleted_hook(name: str) -> None:
         ("wait_for.sh job-wr migrate", "fails"),
         ("until kubectl get job migrate -o jsonpath={.status.succeeded} | grep 1; do sleep 1; done", "fails"),
         ('while [ "$(kubectl get job/migrate -o jsonpath={.status.succeeded})" != 1 ]; do sleep 1; done', "fails"),
+        (f'echo "Checking if it is done"; {WAIT}', "fails"),
+        ("kubectl wait --for=condition=complete job -l app=shop", "fails"),
+        (f"until {WAIT} || ! kubectl get job migrate; do sleep 1; done", "warns"),
+        (f"{WAIT} -n other", ""),
         (f"{WAIT} || true", "warns"),
         (f"{WAIT}; echo done", "warns"),
         (f"if kubectl get job migrate; then {WAIT}; fi", "warns"),
@@ -123,6 +127,10 @@ def test_a_job_that_is_created_again_only_warns(kind: str, spec: Object, migrati
         ("nc -zu cart 53", {"ports": [{"port": 53, "protocol": "UDP"}]}, ""),
         ("until wget -q cart 2>/dev/null; do sleep 1; done", {}, ""),
         ("nc -z cart 8080 || true", {}, ""),
+        ("# check if it is up\nuntil nc -z cart 81; do if [ $i = 9 ]; then exit 1; fi; done", {}, "fails"),
+        ('[ "$TLS" = true ] || exit 0; nc -z cart 443', {}, "warns"),
+        ("until nc -z cart 81 || [ $i -ge 30 ]; do i=$((i+1)); done", {}, "warns"),
+        ('curl -H "Origin: http://cart:81" http://localhost', {}, "warns"),
         ("pg_isready -h cart", {}, "warns"),
         ("nc -z cart ${PORT:-8080}", {}, "warns"),
         ("mysqladmin ping -h cart -p1234", {}, "warns"),
