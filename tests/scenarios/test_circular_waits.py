@@ -121,7 +121,7 @@ def test_an_added_search_that_is_too_large_fails_nothing(monkeypatch):
 )
 def test_a_guess_says_what_to_paste(fields, line, fix):
     """A guess refutes only once its line is pasted, and `nothing` ends it."""
-    ran = run_on("check --event upgrade", members(**fields))
+    ran = run_on("check --event upgrade -v", members(**fields))
 
     assert (ran.code, table(ran)) == (0, {("db", "upgrade"): "PROVED, but"})
     assert f'clusterproof/needs: "{line}: readiness"' in ran.screen

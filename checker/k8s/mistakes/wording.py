@@ -83,7 +83,7 @@ def filled(wording: Wording, notes: Sequence[Note]) -> str:
     def if_complete(part: re.Match[str]) -> str:
         return part[1] if all(values.get(key) for key, _ in _FIELD.findall(part[1])) else ""
 
-    template = _OPTIONAL.sub(if_complete, template)
+    template = _OPTIONAL.sub(if_complete, template).lstrip()
     return printable(_FIELD.sub(lambda field: _shown(values[field[1]], field[2] or ""), template))
 
 

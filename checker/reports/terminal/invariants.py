@@ -32,6 +32,8 @@ def invariants_line(outcome: ReportData) -> str:
     if ALL_EVENTS not in outcome.subject.request.events:
         words.append("under the events that you named")
     if outcome.has_limits:
+        if len(words) > 1:
+            words[-1] += ","
         words.append("with caveats")
     return f"{' '.join(words)}: {', and '.join(claims[name] for name in asked)}."
 
