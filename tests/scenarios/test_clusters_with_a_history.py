@@ -52,14 +52,21 @@ def test_the_pods_of_a_paused_deployment_have_their_own_needs():
     assert broken_now(run_on(LOST, *NODES, whole_list, PAUSED, *needy)) == ["rollout-now"]
 
 
-@pytest.mark.parametrize(("jobs", "expected"), [(["other"], ["rollout-now"]), (["migrate"], []), ([], [])])
-def test_the_job_that_pods_wait_for_may_be_gone(jobs, expected):
+@pytest.mark.parametrize(
+    ("awaited", "jobs", "expected"),
+    [
+        ("migrate", ["other"], ["rollout-now"]),
+        ("migrate", [], []),
+        ('migrate && echo "job done"', ["migrate"], []),
+        ("migrate-$REVISION", ["migrate-7"], []),
+    ],
+)
+def test_the_job_that_pods_wait_for_may_be_gone(awaited, jobs, expected):
     """A dump without any Job may not have listed them."""
-    web = stored(sized("web", 100, pod=builder.init("kubectl wait --for=condition=complete job/migrate")))
+    web = stored(sized("web", 100, pod=builder.init(f"kubectl wait --for=condition=complete job/{awaited}")))
+    listed = [stored(builder.job(each)) for each in jobs]
 
-    assert (
-        broken_now(run_on(CRASH, *NODES, web, pod_of(web, "n1"), *(stored(builder.job(e)) for e in jobs))) == expected
-    )
+    assert broken_now(run_on(CRASH, *NODES, web, pod_of(web, "n1"), *listed)) == expected
 
 
 @pytest.mark.parametrize(("size", "code"), [(1000, 0), (150, 1)])

@@ -23,8 +23,9 @@ from clusterproof.models.kubernetes.manifests.filled_keys import targets_of
 from clusterproof.models.kubernetes.manifests.hooks import Operation
 from clusterproof.models.kubernetes.setup.workloads import template_of, workloads_of
 
-_JOB = re.compile(r"""\bjob(?:s|-wr)?(?:\.batch)?[ /]["']?([a-z0-9][-a-z0-9.]*)""")
-"""Matches the name of a Job, as kubectl and k8s-wait-for take it."""
+_JOB = re.compile(r"""\bjob(?:s|-wr)?(?:\.batch)?[ /]["']?([a-z0-9][-a-z0-9.]*+)(?!\$)""")
+"""Matches the name of a Job, as kubectl and k8s-wait-for take it, unless it ends in an unknown variable."""
+_MESSAGE = re.compile(r"\b(?:echo|printf)\s[^|&]*")
 _JOBS_BY_LABELS = re.compile(r"""(?:-l|--selector)[ =]?["']?([\w./-]+=[\w./=,-]+)""")
 _NAMESPACE = re.compile(r"""\s(?:-n|--namespace)[ =]["']?([a-z0-9-]+)""")
 _BRANCH = re.compile(r"\b(?:if|case)\s")
@@ -68,7 +69,7 @@ class Installation:
     def _named_jobs(self, script: str, own_namespace: str) -> Iterator[tuple[Ref, bool]]:
         """The Jobs that a script names or selects, each with whether the script succeeds only after that Job has."""
         for statement in statements_of(script):
-            text = statement.text
+            text = _MESSAGE.sub("", statement.text)
             if not re.search(r"\bjob", text) or re.search(r"--for[= ]delete|\b(?:delete|create)\s+job", text):
                 continue
             is_awaited = statement.is_unconditional and bool(_WAITS_FOR_JOB.match(text))
