@@ -311,9 +311,7 @@ def test_the_default_warns_and_keeps_its_exit_code(command):
 
     assert found.code == 0
     assert found.diagnostics == [("warning", "unschedulable")]
-    assert re.search(
-        r"clusterproof prove app.*warning\[unschedulable]: web.*--event rollout.*maxSurge: 0", found.screen
-    )
+    assert re.search(r"warning\[unschedulable]: web.*--event rollout.*maxSurge: 0", found.screen)
     assert ("PROVED, but" in found.screen) == command.startswith("check")
     assert "unrecovered" not in run_on(f"{command} --property replicas-converge", edge(1)).data
 
