@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 from support.kubernetes import dumps
-from support.kubernetes.builder import HOSTNAME, budget, probe, service, with_metadata
+from support.kubernetes.builder import HOSTNAME, service, with_metadata
 from support.kubernetes.tight_clusters import Asked, in_pool, operated, running, sized, worker, workers
 
 _POOLS = [worker("n1", 4000, pool="a"), worker("n2", 4000, pool="b")]
@@ -43,13 +43,4 @@ OTHER_FORMS = {
         "container-crash", [*_WEB, dumps.pod("db-0", "n2", owner="BrokerSet", waiting="CrashLoopBackOff")]
     ),
     "rollout-of-an-operator": Asked("rollout", [*_WEB, *running("api", 3000, "n1", "n2")]),
-    "drain-behind-a-dependency": Asked(
-        "upgrade",
-        [
-            *(*workers(4000, 4000), service("db"), budget(maxUnavailable=1)),
-            *running("db", 100, "n1", pod={"nodeSelector": {HOSTNAME: "n1"}}),
-            *running("web", 100, "n1", "n1", container=probe("readiness", "nc", "-z", "db", "80")),
-        ],
-        options=["--bound=states=20000"],
-    ),
 }

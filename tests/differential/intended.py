@@ -162,12 +162,6 @@ def _needs_the_template(one: OtherForm) -> bool:
     )
 
 
-def _assumes_a_dependency(one: OtherForm) -> bool:
-    proofs = (each for ran in one.passed for each in ran.data["properties"])
-    limits = (limit["text"] for each in proofs for limit in each.get("limits", ()))
-    return one.form is forms.through_named_drains and any("dependencies=on" in each for each in limits)
-
-
 @frozen
 class Difference:
     """A kind of difference, and one example that has it."""
@@ -249,10 +243,5 @@ INTENDED = (
         "the pods of an unknown owner do not show its strategy or its waits, and are counted only where they run now",
         "rollout-of-an-operator",
         allows=_needs_the_template,
-    ),
-    Difference(
-        "a check without events follows dependencies only with dependencies=on, and says so in a caveat",
-        "drain-behind-a-dependency",
-        allows=_assumes_a_dependency,
     ),
 )

@@ -256,7 +256,7 @@ def _ignored(facts: Iterable[Fact], request: Request, scope: Scope) -> Iterator[
     if fixed_size(request) == "min" and request.release >= Release.V0_6:
         honours.add(FactKind.SCALED_OBJECT)
     excepts = {*CHECK.excepts}
-    if scope.nodes_away() and not scope.asks_for_recovery:  # a drain can hang behind a wait; events follow it
+    if scope.actions.get("drain") and not scope.asks_for_recovery:  # it can hang behind a wait, which events follow
         excepts.remove(FactKind.NEED_OF_PODS)
     return attrs.evolve(CHECK, honours=honours, excepts=excepts).limits(facts, _stopped_pods(scope))
 
