@@ -164,7 +164,7 @@ def test_the_screen_repeats_nothing_and_drops_nothing():
     screen = run_on("check --event control-plane-away", *leaders, job("once")).said
 
     assert re.search(" a is assumed .* The same applies to b", screen)
-    assert screen.count("although it elects a leader") == 1
+    assert screen.count("although its elected leader") == 1
     assert "once" in screen.partition("Not checked")[2]
     assert "Job/once -" not in screen
 

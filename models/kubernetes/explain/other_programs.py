@@ -16,8 +16,7 @@ Role = Literal["scheduler", "readiness-gate", "leader-election"]
 ASSUMED_TO: dict[Role, str] = {
     "scheduler": "be scheduled by the rules of the default scheduler, although it has schedulerName: {name}",
     "readiness-gate": "pass the readiness gate {name} at once",
-    "leader-election": "keep running while the API server is down, although it elects a leader ({name}), and a leader "
-    "exits then",
+    "leader-election": "run without the API server, although its elected leader ({name}) then exits",
 }
 """For each role, the words after "is assumed to"."""
 _DECLARE_THE_LEADER = (
