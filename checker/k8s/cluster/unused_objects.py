@@ -10,7 +10,6 @@ import attrs
 from clusterproof.assumption_kinds import DetailLine
 from clusterproof.checker.k8s.cluster.facts.dependencies.discovery import find_dependencies
 from clusterproof.checker.k8s.cluster.facts.dependencies.infrastructure import dns_service
-from clusterproof.checker.k8s.cluster.selecting import services_by_workload
 from clusterproof.checker.request.inputs import Inputs
 from clusterproof.checker.request.request import RECOVERY, Request
 from clusterproof.groups import grouped
@@ -27,7 +26,8 @@ from clusterproof.wording import counted, dashed
 def without_unused_objects(inputs: Inputs, request: Request) -> Inputs:
     """The inputs of a check without own actions. Below the limit they stay whole, as stored traces expect."""
     has_own_properties = any(dashed(each) not in CATALOGUE for each in request.properties)
-    if len(objects_to_check(inputs.applied)) <= MAX_OBJECTS or has_own_properties:
+    total = len(objects_to_check(inputs.applied))
+    if total <= MAX_OBJECTS or has_own_properties:
         return inputs
     used = {*map(Ref.named, request.group)}  # a stored trace names all objects of its group
     for each in inputs.applied:
@@ -42,10 +42,10 @@ def without_unused_objects(inputs: Inputs, request: Request) -> Inputs:
         )
         for each in inputs.applied
     )
-    left_out = len(objects_to_check(inputs.applied)) - len(objects_to_check(applied))
-    if not left_out or not objects_to_check(applied):  # an empty model would pass
+    kept = len(objects_to_check(applied))
+    if kept in (total, 0):  # an empty model would pass
         return inputs
-    line = DetailLine(f"The model leaves out {counted(left_out, 'object')}: unused ConfigMaps and Services.")
+    line = DetailLine(f"The model leaves out {counted(total - kept, 'object')}: unused ConfigMaps and Services.")
     return attrs.evolve(inputs, applied=applied, assumed=(*inputs.assumed, line))
 
 
@@ -60,8 +60,8 @@ def _used_config_maps(manifests: Manifests) -> Iterator[Ref]:
 
 
 def _used_services(manifests: Manifests, request: Request) -> Iterator[Ref]:
-    yield from (Ref.to(each) for own in services_by_workload(manifests).values() for each in own)
     dependencies = find_dependencies(manifests, request)
+    yield from (Ref.named(each) for own in dependencies.services_of.values() for each in own)
     yield from (Ref.named(each.service) for each in dependencies.edges)
     yield from (Ref.named(service) for _, service in dependencies.declared)
     yield from (Ref("Service", each.service, each.namespace) for each in routes(manifests.written))
