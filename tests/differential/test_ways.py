@@ -64,7 +64,7 @@ def findings(search: DepthFirst) -> dict[str, object]:
         "rests": search.rests,
         "bad ends": set(map(search.class_of, search.bad_ends)),
         "traces": {search.class_of(each) for each in search.bad_ends if counterexample(search, each)},
-        "claims": search.claimed,
+        "claims": {search.class_of(each) for each in search.properties if search.has_claimed(each)},
         "fired": {each.action for each in search.fired},
         "marks": search.marks,
     }

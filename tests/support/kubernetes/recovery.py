@@ -1,7 +1,7 @@
 """Compares proofs of recovery with their absence. No event is simulated and nothing falls back: that masks holes."""
 
 import random
-from collections.abc import Iterable, Iterator
+from collections.abc import Iterable, Iterator, Mapping
 from contextlib import suppress
 from functools import reduce
 from itertools import count
@@ -31,10 +31,10 @@ from clusterproof.testing import system_from
 MAX_STATES, MAX_PAIRS = 3_000, 100
 
 
-def systems_of(cluster: SmallCluster, starts: Iterable[str] = ()) -> Iterator[System]:
+def systems_of(cluster: SmallCluster, starts: Iterable[str] = (), faults: Mapping[str, int] | None = None) -> Iterator[System]:
     """Yield the system of each search, with all workloads in one group. starts: the faults and commands; or all."""
     events = [*EVENTS_OF_ALL]
-    source = source_of(system_from(manifests=cluster.text(), events=events, settings=cluster.settings))
+    source = source_of(system_from(manifests=cluster.text(), events=events, faults=faults, settings=cluster.settings))
     source = attrs.evolve(source, request=attrs.evolve(source.request, sliced=False))
     plan = EventPlan.of(source.subject(source.preparation()))
     for group in plan.groups:

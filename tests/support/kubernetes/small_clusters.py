@@ -57,6 +57,7 @@ AFFINITIES = {
     "beside-any": _of_everyone(builder.beside()),
     "near-any": _of_everyone(builder.beside(key=ZONE)),
 }
+PRIORITIES = {"urgent": {"priorityClassName": "system-cluster-critical"}}
 _OF_SETS = {
     "disk": {"volumeClaimTemplates": [builder.disk("own")]},
     "partition": {"updateStrategy": _rolling(partition=1)},
@@ -127,7 +128,7 @@ def _features(kind: str) -> list[str]:
 
 def _objects(name: str, description: str) -> Iterator[Object]:
     kind, replicas, *words = description.split()
-    assert set(words) <= {*_features(kind), *AFFINITIES}
+    assert set(words) <= {*_features(kind), *AFFINITIES, *PRIORITIES}
 
     def merged(table: Mapping[str, Object]) -> Object:
         return {key: value for word in words for key, value in table.get(word, {}).items()}
@@ -138,7 +139,8 @@ def _objects(name: str, description: str) -> Iterator[Object]:
         spec |= {"kind": "StatefulSet", "serviceName": name, "podManagementPolicy": policy}
     if needs := [NEEDS[word].format(name=name) for word in words if word in NEEDS and "no-probe" not in words]:
         spec["marks"] = builder.said(needs=needs[0])
-    yield builder.workload(name, merged(OF_CONTAINERS), labels=EVERYONE, pod=merged(OF_PODS | AFFINITIES), **spec)
+    pod = merged(OF_PODS | AFFINITIES | PRIORITIES)
+    yield builder.workload(name, merged(OF_CONTAINERS), labels=EVERYONE, pod=pod, **spec)
     address = {"clusterIP": "None"} if "headless" in words else {}
     yield builder.service(name, publishNotReadyAddresses="published" in words, **address)
     if rules := [BUDGETS[word] for word in words if word in BUDGETS]:
@@ -200,3 +202,24 @@ def tied_cluster(chance: Random, tie: str) -> tuple[SmallCluster, str]:
         valid = (word for word in own if word != "pause" or "no-grace" not in own)
         workloads.append(" ".join([kind, str(size), *valid]))
     return small(*workloads, more=tuple(more), **nodes), "drain" if "budget" in ties else chance.choice(_TIED_STARTS)
+
+
+_BESIDE_TWO_FAULTS = (
+    *("pause", "pause", "startup", "init", "sidecar", "no-grace", "impatient", "min-ready", "urgent", "urgent"),
+    *("pinned", "budget", "tolerant", "port", "large", "headless"),
+)
+
+
+def cluster_for_two_faults(chance: Random, *, worker_returns: bool) -> SmallCluster:
+    """Draw a cluster whose search in all orders is mostly small enough. A worker that returns allows fewer pods."""
+    sizes = chance.choice([[1]] * 5 + [[2], [2], [1, 1]] if worker_returns else [[2], [2], [1, 1], [1, 1], [2, 1], [3]])
+    workloads = []
+    for size in sizes:
+        kind = chance.choice(("deployment", "deployment", "deployment", "parallel", "daemon"))
+        words = chance.sample(_BESIDE_TWO_FAULTS, chance.randrange(4))
+        if chance.random() < 0.4:
+            words.append("no-probe")
+        valid = (word for word in words if word != "pause" or "no-grace" not in words)
+        workloads.append(" ".join([kind, str(size), *dict.fromkeys(valid)]))
+    nodes = chance.choice([{"workers": 2}] * 4 + [{"workers": 1}] * 2 + [{"workers": 3}, {"workers": 3, "zones": 2}])
+    return small(*workloads, **nodes)
