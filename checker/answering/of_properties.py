@@ -39,6 +39,10 @@ class PropertyProcedure(Procedure):
         self, subject: Subject, check: OneCheck, progress: ProgressLine, machines: Machines | None
     ) -> tuple[CheckResult, Subject]:
         """Search each group, or else the whole system."""
+        if subject.is_cluster and subject.asked and subject.system.bounds.states is None:
+            from clusterproof.checker.k8s.cluster.second_faults import advice_on_faults  # loads the model
+
+            progress.if_breadth_first = advice_on_faults(subject.asked, subject.request)
         if subject.groups:
             from clusterproof.checker.running.groups.separate_groups import check_groups  # slow to import
 

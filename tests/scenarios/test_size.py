@@ -2,6 +2,8 @@
 
 from __future__ import annotations
 
+import re
+from itertools import pairwise
 from pathlib import Path
 
 import pytest
@@ -24,6 +26,7 @@ from support.kubernetes.builder import (
 from clusterproof.checker.answering import check_trials
 from clusterproof.checker.k8s.recovery.searches import large_searches
 from clusterproof.checker.k8s.simulator.simulation import Simulation
+from clusterproof.checker.reports.terminal import progress
 from clusterproof.checker.running.groups import scheduler
 from clusterproof.checker.search.shared.search_options import Progress
 from clusterproof.checker.search.shared.stopping import Watchdog
@@ -136,10 +139,10 @@ def long_searches(monkeypatch):
     """Let every search count as long, and report its progress at once."""
     poll = Watchdog.poll
 
-    def polling(self, *arguments, **keywords):
+    def polling(self, *, frontier=0, **counts):
         if self.options.progress:
-            self.options.progress(Progress(states=1, rate=1, frontier=1, depth=1, elapsed_seconds=1))
-        return poll(self, *arguments, **keywords)
+            self.options.progress(Progress(states=1, rate=1, frontier=frontier, depth=1, elapsed_seconds=1))
+        return poll(self, frontier=frontier, **counts)
 
     monkeypatch.setattr(scheduler, "LONG_SECONDS", 0)
     monkeypatch.setattr(Watchdog, "poll", polling)
@@ -160,6 +163,35 @@ def test_a_long_search_gives_advice(check, lines, least, expected):
     run = check("--event upgrade --try-fixes off", *tied, budget("shop", team, minAvailable=least), lines=lines)
 
     assert [run.err.count(each) for each in ("PodDisruptionBudget/shop", "--bound", SETTING)] == expected
+
+
+@pytest.mark.slow
+@pytest.mark.usefixtures("long_searches")
+@pytest.mark.parametrize(
+    ("options", "expected"),
+    [
+        ("--event container-crash --fault kill-process=1", {"--fault=crash-container=1", "--fault=kill-process=1"}),
+        ("--event drain --fault kill-process=1", {"--fault=kill-process=1", "--set=upgrades=1"}),
+        ("--event rollout --fault kill-process=1", {"--fault=kill-process=1", "--event=rollout"}),
+        ("--fault kill-process=1 --fault stop-control-plane=0", {"--fault=kill-process=1"}),
+        ("--event control-plane-away --fault crash-node=1", set()),
+        ("--event control-plane-away", set()),
+    ],
+)
+def test_a_search_in_all_orders_leads_to_explore(options, expected, tmp_path, monkeypatch):
+    """Only a second fault that turns off the reductions gets the command, which has the same faults, and runs."""
+    monkeypatch.chdir(tmp_path)
+    monkeypatch.setattr(progress, "PATIENCE_SECONDS", 0)
+    Path("web.yaml").write_text(as_text(workload()))
+
+    said = run_command("check", "-f", "web.yaml", "--cores=1", *options.split()).err
+    commands = [each.split() for each in re.findall(r"clusterproof (explore .*)", said)]
+
+    assert len(commands) == bool(expected)
+    for words in commands:
+        given = {f"{option}={value}" for option, value in pairwise(words) if not value.endswith("=0")}
+        assert {each for each in given if each.startswith(("--fault", "--event", "--set"))} == expected
+        assert run_command(*words, "--examples=1", "--database=none").code in (0, 1)
 
 
 @pytest.mark.slow

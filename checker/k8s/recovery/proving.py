@@ -86,7 +86,8 @@ def check_events(
     if interrupted or (check.stop_at_first and (failed or any(each.refuted for each in searches))):
         found = [each.skipped(INTERRUPTED if interrupted else FIRST_REFUTATION) for each in searches]
     else:
-        advising = attrs.evolve(scheduler, progress=LongSearches(searches, bounds, progress, failed).show)
+        long_searches = LongSearches(searches, bounds, progress, failed, subject.asked)
+        advising = attrs.evolve(scheduler, progress=long_searches.show)
         found = advising.run(searches, _progress_of(searches, progress), simulations.times_of(searches))
         search_others = partial(_searched_quietly, scheduler, subject.system.bounds)
         found = with_drains_of_others(plan, dict(zip(searches, found, strict=True)), scheduler, search_others)

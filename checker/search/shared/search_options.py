@@ -30,6 +30,11 @@ class Progress:
     long_searches: tuple[int, ...] = ()
     """In a list of searches, the numbers of those that have been running for long."""
 
+    @property
+    def is_breadth_first(self) -> bool:
+        """Whether a general engine is searching. The search for the ends of runs has no frontier."""
+        return self.frontier > 0
+
 
 @frozen(kw_only=True)
 class SearchOptions:

@@ -31,7 +31,9 @@ from clusterproof.testing import system_from
 MAX_STATES, MAX_PAIRS = 3_000, 100
 
 
-def systems_of(cluster: SmallCluster, starts: Iterable[str] = (), faults: Mapping[str, int] | None = None) -> Iterator[System]:
+def systems_of(
+    cluster: SmallCluster, starts: Iterable[str] = (), faults: Mapping[str, int] | None = None
+) -> Iterator[System]:
     """Yield the system of each search, with all workloads in one group. starts: the faults and commands; or all."""
     events = [*EVENTS_OF_ALL]
     source = source_of(system_from(manifests=cluster.text(), events=events, faults=faults, settings=cluster.settings))

@@ -1,7 +1,6 @@
 """Compares a proof under two faults with a search in all orders, which forgets no place and falls back to nothing."""
 
 import random
-import sys
 from collections.abc import Iterator
 from functools import reduce
 from operator import or_
@@ -70,7 +69,7 @@ class _ContainerSteps:
 
     def note(self, row: str, steps: list[Step]) -> None:
         """Add the steps of a row."""
-        if self._reduced.is_steady(row) or self._reduced._is_true(is_serving, (), row, "is_serving"):
+        if self._reduced._is_true(is_serving, (), row, "is_serving"):
             return
         for step in steps:
             for slots in self._of_pod:
@@ -146,6 +145,9 @@ class _AllOrders:
 
     def _judge(self, row: str, steps: list[Step]) -> None:
         self.containers.note(row, steps)
+        is_kept = self._reduced.keeps_rest_in(row) and not any(each.instance.urgent for each in steps)
+        if is_kept and self._reduced.key(row) not in self._search.rests:
+            self._note("rest")
         try:
             for _ in self._search.watch.claiming_in(row, steps):
                 pass
@@ -168,7 +170,6 @@ def _visited(search: DepthFirst) -> Iterator[tuple[str, list[Step]]]:
 
 def compared(search: DepthFirst, max_states: int) -> Comparison:
     """Compare the ends, the verdicts, and the steps of containers during the outage. Raises TooLargeError."""
-    sys.setrecursionlimit(max(sys.getrecursionlimit(), 5_000))
     every, few = _AllOrders(search, max_states), _ContainerSteps(search)
     for start in search.compiled.initial_rows():
         every.ends_from(start)

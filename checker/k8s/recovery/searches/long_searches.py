@@ -6,10 +6,13 @@ from collections.abc import Collection, Iterator, Sequence
 
 from attrs import field
 
+from clusterproof.checker.k8s.cluster.second_faults import advice_on_event
 from clusterproof.checker.k8s.recovery.plan import WorkloadGroup
+from clusterproof.checker.k8s.recovery.questions import with_questions
 from clusterproof.checker.k8s.recovery.searches.event_search import EventSearch
 from clusterproof.checker.k8s.recovery.searches.large_searches import can_be_simulated
 from clusterproof.checker.reports.terminal.progress import ProgressLine
+from clusterproof.checker.request.request import Request
 from clusterproof.checker.search.shared.search_options import Progress
 from clusterproof.data_classes import define
 from clusterproof.event_names import shown_event
@@ -27,15 +30,31 @@ class LongSearches:
     line: ProgressLine
     failed: Collection[WorkloadGroup]
     """The groups that have failed a scenario, of which their searches know nothing."""
+    asked: Request | None
+    """The request as it was typed."""
+    _has_named_faults: bool = field(init=False, default=False)
     _advised: set[WorkloadGroup] = field(init=False, factory=set)
 
     def show(self, progress: Progress) -> None:
         """A search that has a bound on states, or an allowance of its own, needs no advice."""
         for search in (self.searches[number] for number in progress.long_searches):
-            if self.bounds.states is None and not search.question.is_added and search.group not in self._advised:
+            if self.bounds.states is not None or search.question.is_added:
+                continue
+            if search.group not in self._advised:
                 self._advised.add(search.group)
                 self.line.advise(" ".join(_sentences(search, has_failed=search.group in self.failed)))
+            if progress.is_breadth_first:
+                self._name_faults(search)
         self.line.search(progress)
+
+    def _name_faults(self, search: EventSearch) -> None:
+        """Say once that a second fault is the cause, and how to search under the same faults at random."""
+        if self.asked is None or self._has_named_faults:
+            return
+        self._has_named_faults = True
+        own = with_questions(search.plan.request, [search.question])
+        if advice := advice_on_event(self.asked, search.plan.request, own, search.question.event):
+            self.line.advise(advice)
 
 
 def _sentences(search: EventSearch, *, has_failed: bool) -> Iterator[str]:

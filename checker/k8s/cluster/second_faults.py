@@ -1,0 +1,43 @@
+"""What to tell the user if a search under two faults tries all orders of steps, and takes long."""
+
+from __future__ import annotations
+
+import attrs
+
+from clusterproof.checker.request.command_lines import command_of
+from clusterproof.checker.request.request import UPGRADES, FaultChoice, Request
+from clusterproof.models.kubernetes.check_scope import DEFAULT_FAULTS
+from clusterproof.wording import some_of
+
+
+def advice_on_faults(asked: Request, request: Request) -> str:
+    """The advice for a check without events; empty unless the user has named a fault, and two can happen."""
+    budgets = [*({**DEFAULT_FAULTS, **{name: each.budget for name, each in request.faults.items()}}).values()]
+    has_two = "unbounded" in budgets or sum(map(int, budgets)) + len(request.actions) > 1
+    return _advice(request, asked) if has_two else ""
+
+
+def advice_on_event(asked: Request, request: Request, search: Request, event: str) -> str:
+    """The advice for the search of one event; empty unless the user has added a fault to it.
+
+    The command names the faults of the search, and not its event. With an event, `explore` plays one fault after the
+    other, and misses what only two at once can break. Only a rollout has no other form on the command line.
+    """
+    if len(search.actions) > len(request.actions):
+        return _advice(request, attrs.evolve(asked, events=(event,)))
+    faults = {**dict.fromkeys(DEFAULT_FAULTS, FaultChoice(budget=0)), **search.faults}
+    drains = {key: text for key, text in search.settings.items() if key == UPGRADES}
+    settings = {**asked.settings, **drains}
+    return _advice(
+        request, attrs.evolve(asked, events=(), faults=faults, settings=settings, properties=search.properties)
+    )
+
+
+def _advice(request: Request, explored: Request) -> str:
+    named = [name for name, each in request.faults.items() if each.budget]
+    if not named:
+        return ""
+    return (
+        f"With {some_of(named)}, this search has more than one disruption. It tries all orders of steps, which may "
+        f"need gigabytes. Try fewer replicas, or a random search: {command_of(explored, 'explore')}"
+    )
