@@ -174,7 +174,7 @@ def test_a_long_search_gives_advice(check, lines, least, expected):
         ("--event drain --fault kill-process=1", {"--fault=kill-process=1", "--set=upgrades=1"}),
         ("--event rollout --fault kill-process=1", {"--fault=kill-process=1", "--event=rollout"}),
         ("--fault kill-process=1 --fault stop-control-plane=0", {"--fault=kill-process=1"}),
-        ("--event control-plane-away --fault crash-node=1", set()),
+        ("--event control-plane-away --fault reboot-node=1", set()),
         ("--event control-plane-away", set()),
     ],
 )
