@@ -41,6 +41,8 @@ class Inputs:
     """The assumptions that the manifests do not bear out. Each is about the workload whose proofs it limits."""
     delaying_quotas: frozenset[Ref] = frozenset()
     """The quotas that can only delay new pods, if a proof may rest on that: see `quota_reach.py`."""
+    tight_quotas: frozenset[Ref] = frozenset()
+    """Those of them that stay in the searches of rollouts."""
     folders: tuple[Deployed, ...] = ()
     """The units from which the manifests were rendered."""
     operator_kinds: Table = Factory(dict)
@@ -91,7 +93,7 @@ class Inputs:
         delaying = self.delaying_quotas.intersection(
             Ref.to(quota) for each in applied for quota in each.resource_quotas
         )
-        return attrs.evolve(self, applied=applied, delaying_quotas=delaying)
+        return attrs.evolve(self, applied=applied, delaying_quotas=delaying, tight_quotas=self.tight_quotas & delaying)
 
     @cached_property
     def _parts(self) -> list[ManifestParts]:

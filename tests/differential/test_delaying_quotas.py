@@ -73,14 +73,18 @@ WORDS = ("pause", "budget", "half", "pinned", "impatient", "tolerant", "init", "
 
 
 def drawn_input(chance: random.Random) -> tuple[str, str]:
-    """Draw the options and the manifests for two workloads, under a quota that may just hold them and a rollout."""
+    """Draw the options and the manifests for two workloads, under a quota and on nodes that may just hold them."""
     sizes = chance.choice([[1, 1], [1, 1], [2, 1]])
     kinds = [chance.choice(("deployment", "deployment", "ordered", "parallel")) for _ in sizes]
     pairs = [*zip(kinds, sizes, strict=True)]
-    words = (" ".join([k, str(n), *chance.sample((*WORDS, *OF_SPECS[k]), chance.randrange(3))]) for k, n in pairs)
-    pods = sum(sizes) + max(n if k == "deployment" else 0 for k, n in pairs) - (chance.random() < 0.1)
+    words = [" ".join([k, str(n), *chance.sample((*WORDS, *OF_SPECS[k]), chance.randrange(3))]) for k, n in pairs]
+    pods = sum(sizes) + chance.choice((0, max(n if k == "deployment" else 0 for k, n in pairs)))
+    pods -= chance.random() < 0.1
     limit = quota({"count/pods" if chance.random() < 0.1 else "pods": pods})
     event = chance.choice(("upgrade", "upgrade", "worker-lost", "rollout", "container-crash"))
+    if chance.random() < 0.5:
+        nodes = [node(f"worker-{n}", size={"cpu": sum(sizes) - 1, "memory": "8Gi"}) for n in (1, 2)]
+        return f"{event} --bound states=5000", small(*(f"{e} large" for e in words), more=(limit, *nodes)).text()
     return f"{event} {chance.choice(('', '--workers 2'))} --bound states=5000", small(*words, more=(limit,)).text()
 
 
@@ -157,6 +161,7 @@ DELETIONS = [{"apiGroups": [""], "apiVersions": ["v1"], "operations": ["DELETE"]
 GUARD = webhook("gate", rules=DELETIONS, objectSelector={"matchLabels": {"app": "web"}})
 RETURNING = workload(pod={"tolerations": [{"operator": "Exists", "effect": "NoSchedule"}]})
 LARGE = [workload(name, requests(cpu="600m")) for name in ("api", "web")]
+TIED = workload("web", requests(cpu="600m"), pod={"nodeSelector": {HOSTNAME: "n1"}})
 URGENT = workload("db", pod={"priorityClassName": "system-cluster-critical", **builder.apart("web")})
 
 
@@ -173,18 +178,17 @@ KEPT = {
         True,
     ),
     "endless evictions": ("worker-lost", [API, RETURNING, ROOMY], "_deleted_pods_stop_counting", True),
-    "full nodes": ("upgrade", [*LARGE, *nodes_of(1), ROOMY], "_may_lack_capacity", False),
-    "preemption": ("upgrade", [API, WEB, URGENT, quota({"pods": 4})], "_may_lack_capacity", False),
+    "a stranded pod": ("upgrade", [LARGE[0], TIED, *nodes_of(1), ROOMY], "_may_lack_capacity", False),
+    "preemption": ("upgrade", [API, WEB, URGENT, quota({"pods": 4})], "_may_preempt_its_own", False),
     "a Job under a budget": (
         "upgrade",
         [API, WEB, builder.job("once"), budget("once", {"job-name": "once"}), quota({"pods": 6})],
         "_can_stand_alone",
         True,
     ),
-    "a second quota": ("upgrade", [API, WEB, ROOMY, builder.with_metadata(quota({"pods": 2}), name="tight")], "", None),
+    "a second quota": ("rollout", [API, WEB, ROOMY, builder.with_metadata(quota({"pods": 2}), name="tight")], "", None),
     "an added fault": ("upgrade --fault crash-container=1", [API, WEB, ROOMY], "", None),
     "an added property": ("upgrade --property quotas-are-kept", [API, WEB, ROOMY], "", None),
-    "nodes of a given size": ("upgrade --workers 2 --set node_cpu=1", [*LARGE, ROOMY], "", None),
 }
 """The options and the objects, the function that keeps them together, and its wrong answer."""
 
@@ -215,6 +219,15 @@ def test_a_roomy_quota_changes_no_cell(objects, searched):
     """The cells are those without the quota, and no search has it."""
     assert shown("upgrade", *objects) == shown("upgrade", *objects[:-1])
     assert not any(map(has_quota, searched))
+
+
+@pytest.mark.usefixtures("blind")
+@pytest.mark.parametrize(("options", "nodes"), [("", nodes_of(1)), ("--workers 2 --set node_cpu=1", [])])
+def test_a_wait_for_capacity_joins_no_group(options, nodes, searched):
+    """A late creation takes no more from the other pods than a late binding does."""
+    apart = shown(f"upgrade {options}", *LARGE, *nodes, ROOMY)
+    assert not any(map(has_quota, searched))
+    assert apart == shown(f"upgrade {options} {JOINED}", *LARGE, *nodes, ROOMY)
 
 
 # ---------------------------------------------------------------- failures, and the record

@@ -4,10 +4,12 @@ The model has a pool of names for the pods of each workload, and a search that n
 quota holds all pools of its namespace at once, it refuses nothing, and the runs are the same without it. A pool has
 room for a successor of each pod. That covers surge pods, terminating pods, and a quota whose status lags behind.
 
-A smaller quota only delays new pods if it holds all replicas and any one rollout. A rollout strikes one workload, so it
-waits for nothing but the status of the quota, which takes no time. After another event, no controller has more active
-pods than replicas. So a missing pod fits once the deleted ones have stopped counting, which they also do on a lost
-node, and without an uncordon. `k8s/recovery/caveats/delaying_quotas.py` has the premises of that.
+A smaller quota only delays new pods if it holds all replicas. After any event but a rollout, no controller has more
+active pods than replicas. So a missing pod fits once the deleted ones have stopped counting, which they also do on a
+lost node, and without an uncordon. `k8s/recovery/caveats/delaying_quotas.py` has the premises of that.
+
+Only a rollout needs spare quota, and it strikes one workload. If the quota also holds the largest rollout, a rollout
+waits for nothing but the status of the quota, which takes no time. Otherwise the quota is tight, and may stop it.
 
 Pools grow with further faults and actions, so only a check of single events may leave such a quota out.
 """
@@ -62,12 +64,14 @@ class CountedPods:
 
 
 class HarmlessQuotas(NamedTuple):
-    """The quotas that the model enforces, and that keep out no pod forever during any one event."""
+    """The quotas that the model enforces, and that keep out no pod forever, unless a rollout meets a tight one."""
 
     unreachable: list[ResourceQuota]
     """They refuse nothing."""
     delaying: list[ResourceQuota]
     """They may refuse a pod while deleted ones still count."""
+    tight: list[ResourceQuota]
+    """Those of them that may stop a rollout."""
 
 
 def harmless_quotas(inputs: Inputs, dumped: CountedPods, request: Request) -> HarmlessQuotas:
@@ -80,27 +84,32 @@ def harmless_quotas(inputs: Inputs, dumped: CountedPods, request: Request) -> Ha
         if namespace in used:
             used[namespace].update(usage)
 
-    found = HarmlessQuotas([], [])
+    found = HarmlessQuotas([], [], [])
     for quota in (each for each in manifests.resource_quotas if each.hard and not each.scoped):
         namespace = quota.metadata.namespace
         if any(constraints(quota.hard, spec) for of, spec in specs.items() if of.namespace == namespace):
             continue
+        successors, rollout = _beyond_replicas(manifests, specs, namespace)
         if not exceeded(quota.hard, {}, used[namespace]):
             found.unreachable.append(quota)
-        elif not exceeded(quota.hard, {}, used[namespace] - _able_to_wait(manifests, specs, namespace)):
+        elif not exceeded(quota.hard, {}, used[namespace] - successors):
             found.delaying.append(quota)
+            if exceeded(quota.hard, {}, used[namespace] - (successors - rollout)):
+                found.tight.append(quota)
     return found
 
 
-def _able_to_wait(manifests: api.Manifests, specs: Mapping[Ref, api.PodSpec], namespace: str) -> Counter[str]:
-    """What the pools of a namespace hold beyond all replicas and the largest rollout. Other kinds keep their pools."""
+def _beyond_replicas(
+    manifests: api.Manifests, specs: Mapping[Ref, api.PodSpec], namespace: str
+) -> tuple[Counter[str], Counter[str]]:
+    """What the pools of a namespace, and its largest rollout, add to all replicas. Other kinds keep their pools."""
     successors, rollout = Counter[str](), Counter[str]()
     for owner, pods in pool_sizes([manifests], UserActions(), 0, {}):
         if owner.metadata.namespace == namespace and isinstance(owner, api.Deployment | api.StatefulSet):
             usage = pod_compute_usage(specs[Ref.to(owner)]) | {STORED_PODS: 0}  # a lost node keeps these forever
             successors.update(_times(usage, pods - owner.replicas))
             rollout |= Counter(_times(usage, _added_by_rollout(owner)))
-    return successors - rollout
+    return successors, rollout
 
 
 def _added_by_rollout(owner: api.Deployment | api.StatefulSet) -> int:

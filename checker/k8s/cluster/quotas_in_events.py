@@ -54,19 +54,21 @@ def with_quotas_for_events(inputs: Inputs, request: Request) -> Inputs:
         return inputs
     dumped = _counted_pods(inputs, limited)
     inputs = _with_dumped_sizes(inputs, dumped)
-    unreachable, delaying = harmless_quotas(inputs, dumped, request)
+    unreachable, delaying, tight = harmless_quotas(inputs, dumped, request)
     limits = _limits(inputs.applied[0], dumped, unreachable)
     inputs = attrs.evolve(inputs, invented=(*inputs.invented, *limits))
     if request.is_on(UNREACHABLE_QUOTAS, default=True) or len(inputs.applied) > 1:
         return inputs
-    inputs = attrs.evolve(inputs, delaying_quotas=frozenset(map(Ref.to, delaying)))
+    inputs = attrs.evolve(
+        inputs, delaying_quotas=frozenset(map(Ref.to, delaying)), tight_quotas=frozenset(map(Ref.to, tight))
+    )
     why = "is left out, because all pods of its namespace and their replacements fit within it"
     return _without(inputs, {Ref.to(each) for each in unreachable}, why)
 
 
 def without_delaying_quotas(inputs: Inputs) -> Inputs:
     """The inputs for a search in which delays stand for these quotas."""
-    why = "holds all pods of its namespace and any one rollout, so the proofs let it delay new pods for any time"
+    why = "holds all replicas of its namespace, so some proofs let it delay new pods for any time"
     return _without(inputs, inputs.delaying_quotas, why)
 
 

@@ -145,7 +145,7 @@ _EVENTS = (
         _SWITCH,
         "`off`, or `on` if you name a fault, an action or a property",
         "With `off`, the search leaves out each ResourceQuota that no single event can exhaust, "
-        "and a proof has delays in place of one that holds all pods and any one rollout. "
+        "and a proof has delays in place of one that holds all replicas. A rollout keeps a quota that may stop it. "
         "Remove it from a pinned test to which you add faults or actions.",
     ),
 )

@@ -57,7 +57,12 @@ def _only_delays(search: EventSearch) -> bool:
     """Whether the argument holds for a search that is still needed. One that could not be simulated keeps its quota."""
     if search.is_decided or search.too_late or not (search.is_simulated or search.group.exceeds_the_model):
         return False
-    return _deleted_pods_stop_counting(search) and not _may_lack_capacity(search)
+    return not _needs_spare_quota(search) and _deleted_pods_stop_counting(search) and not _may_lack_capacity(search)
+
+
+def _needs_spare_quota(search: EventSearch) -> bool:
+    """Only a rollout has more active pods than replicas, and its old pods may stay until the new ones are admitted."""
+    return search.question.effects.rolls_out and bool(search.group.inputs.tight_quotas)
 
 
 def _deleted_pods_stop_counting(search: EventSearch) -> bool:
@@ -69,19 +74,26 @@ def _deleted_pods_stop_counting(search: EventSearch) -> bool:
 
 
 def _may_lack_capacity(search: EventSearch) -> bool:
-    """A preemption replaces pods that the count has at rest, and a late pod may find its place taken."""
+    """Whether one part may preempt another, or take its last place for good. `lacking` has both.
+
+    A mere wait keeps no group together. A pod without a node takes no place, so to the others a late creation is a
+    late binding, for which both arguments of `room/` allow. But these begin while all pods run, so only the joined
+    search finds a first deployment that strands a pod.
+    """
     group, room = search.group, search.plan.room
-    if group.constants.preempting_pods or group.new_nodes:
+    if group.new_nodes:
         return True
     if room is None:  # then `independent_parts` requires that all pods fit on every node
         return False
     found = room.settle(group.workloads, search.question)
     own = (room.load.pods[name] for name in group.workloads if name in room.load.pods)
-    return bool(found.lacking or found.may_wait or found.adders) or any(map(room.may_lack_first_place, own))
+    return bool(found.lacking or found.adders) or any(map(room.may_lack_first_place, own))
 
 
 def _can_stand_alone(part: WorkloadGroup, search: EventSearch) -> bool:
     """Whether the delays, and the records of the whole group, cover all that the search of a part lacks."""
+    if _may_preempt_its_own(part):
+        return False
     if part.is_idle or search.question not in part.questions:
         return True
     model = part.constants
@@ -89,6 +101,14 @@ def _can_stand_alone(part: WorkloadGroup, search: EventSearch) -> bool:
         return False  # no delay holds up the pods of a Job, and an autoscaler may replace pods without end
     own = (each for each in part.simplifications if each.cover is Cover.NOTHING and each.concerns(search.question))
     return {each.limit for each in own} <= {each.limit for each in search.unanswered}
+
+
+def _may_preempt_its_own(part: WorkloadGroup) -> bool:
+    """With enough capacity, a pod preempts only one that its rules avoid, and such rules put both into one part.
+
+    The victims are replaced although the count has them at rest, so this also matters in a part without a search.
+    """
+    return bool(part.constants.preempting_pods)
 
 
 # ---------------------------------------------------------------- the parts
