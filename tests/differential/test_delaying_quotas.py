@@ -20,6 +20,7 @@ from clusterproof.checker.k8s.recovery.caveats import delaying_quotas
 from clusterproof.checker.k8s.recovery.plan import WorkloadGroup
 from clusterproof.checker.k8s.recovery.scenarios.beside_proofs import RunsBesideProofs
 from clusterproof.checker.k8s.recovery.searches import event_search
+from clusterproof.checker.k8s.recovery.searches.quota_replay import QuotaReplay
 from clusterproof.models.kubernetes.one_way_needs import Delay, with_delays, without_uncordon
 
 pytestmark = [pytest.mark.slow, pytest.mark.usefixtures("in_empty_folder")]
@@ -241,16 +242,42 @@ def test_a_failure_without_the_quota_is_no_finding(monkeypatch):
     assert shown("upgrade --workers 2", API, PINNED, ROOMY) == [PLAIN, "UNDETERMINED"]
 
 
-@pytest.mark.parametrize("is_blind", [False, True])
-def test_a_counterexample_has_the_quota(is_blind, request, searched):
-    """A flaw refutes only its own workload, by a trace that replays, whether a simulation or a search finds it."""
-    if is_blind:
+@pytest.mark.parametrize("finder", ["simulation", "replay", "joined search"])
+def test_a_counterexample_has_the_quota(finder, request, searched, monkeypatch):
+    """A flaw refutes only its own workload, by a trace that replays, and only the last resort is the joined search."""
+    if finder != "simulation":
         request.getfixturevalue("blind")
+    if finder == "joined search":
+        monkeypatch.setattr(QuotaReplay, "_repeated", lambda *_: None)
     assert shown("upgrade --out traces", API, WEB, budget(minAvailable=1), ROOMY) == [PLAIN, REFUTED]
-    assert any(map(has_quota, searched)) == is_blind
+    assert any(map(has_quota, searched)) == (finder == "joined search")
     traces = [*Path("traces").glob("*.json")]
     assert {run_command("replay", str(each)).code for each in traces} == {0}
     assert all("quotas[team]" in each.read_text(encoding="utf-8") for each in traces)
+
+
+def test_a_flaw_in_a_rare_placement_needs_no_joined_search(searched):
+    """Two pods with disks in the same zone block a drain, which the whole group repeats under its tight quota."""
+    zones = [
+        node(f"n{number}", {builder.ZONE: zone}, {"cpu": 4, "memory": "8Gi"}) for number, zone in enumerate("aab", 1)
+    ]
+    database = small("ordered 2 disk budget", more=(WEB, quota({"pods": 3}), *zones)).text()
+
+    assert shown("upgrade --set storage_classes=default=zonal --out traces", database) == [PLAIN, REFUTED]
+    assert not any(map(has_quota, searched))
+    (trace,) = Path("traces").glob("replicas-converge*.json")
+    assert '"StatefulSet/one=n' in trace.read_text(encoding="utf-8")
+    assert run_command("replay", str(trace)).code == 0
+
+
+@pytest.mark.usefixtures("blind")
+def test_a_replay_blames_no_part_for_the_drain_that_another_blocks(monkeypatch):
+    """The pinned pod fails only by a planted delay, and in the replay by its neighbour's budget, which is no flaw."""
+    monkeypatch.setattr(event_search, "with_delays", lambda system, late: without_uncordon(system) if late else system)
+    blocking = workload("api", pod={"nodeSelector": {HOSTNAME: "worker-1"}}), budget("api", minAvailable=1)
+    assert shown("upgrade --workers 2", *blocking, PINNED, ROOMY) == [REFUTED, "UNDETERMINED"]
+    monkeypatch.setattr(QuotaReplay, "_is_to_blame", lambda *_: True)
+    assert shown("upgrade --workers 2", *blocking, PINNED, ROOMY) == [REFUTED, REFUTED]
 
 
 def test_the_parts_share_the_uncordon():
@@ -302,14 +329,14 @@ def test_a_pinned_pod_waits_for_a_drain_that_fails_at_the_largest_size(maximum, 
     assert shown("upgrade --workers 2", workload("api", pod=here), *scaled, quota({"pods": 5}))[0] == expected
 
 
-@pytest.mark.parametrize("pods", [2, 3], ids=["joined", "apart"])
+@pytest.mark.parametrize("options", [JOINED, ""], ids=["joined", "apart"])
 @pytest.mark.parametrize(("web", "expected"), [(PINNED, BUT), (WEB, PLAIN)], ids=["pinned", "free"])
-def test_a_pinned_pod_waits_for_the_finalizer_of_a_neighbour(pods, web, expected):
+def test_a_pinned_pod_waits_for_the_finalizer_of_a_neighbour(options, web, expected):
     """It gets the caveat whether or not the quota joins both searches."""
     api = workload("api")
     api["spec"]["template"]["metadata"]["finalizers"] = ["example.com/backup"]
 
-    assert shown("upgrade --workers 2", api, web, quota({"pods": pods}))[1] == expected
+    assert shown(f"upgrade --workers 2 {options}", api, web, ROOMY)[1] == expected
 
 
 @pytest.mark.parametrize(("fails_apart", "expected"), [(True, "UNDETERMINED"), (False, PLAIN)])

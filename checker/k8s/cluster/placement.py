@@ -12,12 +12,16 @@ import attrs
 from clusterproof.checker.k8s.cluster.dumped_pods import DumpedPods, as_other_pods
 from clusterproof.checker.request.errors import UsageError
 from clusterproof.checker.request.request import DUMP, PLACEMENT, USUAL, Request
+from clusterproof.checker.results.trace import Trace
 from clusterproof.data_classes import frozen
+from clusterproof.groups import grouped
 from clusterproof.models.kubernetes import api
 from clusterproof.models.kubernetes.api.topology import OtherPod
 from clusterproof.models.kubernetes.decisions.scheduling.requests import pod_requests
 from clusterproof.models.kubernetes.setup.constants.admitted_pods import with_admitted_pods
+from clusterproof.models.kubernetes.setup.initial.pod_pools import pod_pools
 from clusterproof.models.kubernetes.setup.workloads import full_name, template_of, workloads_of
+from clusterproof.models.kubernetes.state.scope import ClusterScope
 
 
 @frozen(kw_only=True)
@@ -70,3 +74,9 @@ class Placement:
                 yield from as_other_pods(dumped.of_workload.get(name, ()), name)
             pod = OtherPod(workload=name, requests=pod_requests(template_of(workload).spec))
             yield from ((node, pod) for node in self.further.get(name, ()))
+
+
+def first_nodes(trace: Trace, scope: ClusterScope) -> dict[str, list[str]]:
+    """The node of each pod when a trace begins, by workload."""
+    nodes = ((each.name, trace.states[0].get(f"pods[{p}].node")) for each in pod_pools(scope) for p in each.pods)
+    return grouped((name, node) for name, node in nodes if node)

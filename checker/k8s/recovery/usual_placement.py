@@ -12,7 +12,7 @@ import attrs
 from attrs import field
 
 from clusterproof.checker.interrupts import dropped_when, was_interrupted
-from clusterproof.checker.k8s.cluster.placement import Placement
+from clusterproof.checker.k8s.cluster.placement import Placement, first_nodes
 from clusterproof.checker.k8s.recovery.alone import moves_on_each_worker
 from clusterproof.checker.k8s.recovery.plan import EventPlan, WorkloadGroup
 from clusterproof.checker.k8s.recovery.questions import Question
@@ -34,7 +34,7 @@ from clusterproof.models.kubernetes.components.effects import Reach
 from clusterproof.models.kubernetes.decisions.scheduling.inter_pod_affinity import term_matches
 from clusterproof.models.kubernetes.decisions.scheduling.snapshot import PlacedPod
 from clusterproof.models.kubernetes.explain.other_programs import other_programs
-from clusterproof.models.kubernetes.setup.initial.pod_pools import PodPool, pod_pools
+from clusterproof.models.kubernetes.setup.initial.pod_pools import pod_pools
 
 
 def usual_failures(plan: EventPlan, group: WorkloadGroup, may_go_on: Callable[[], bool]) -> list[Failure]:
@@ -96,7 +96,7 @@ class _Comparison:
         pools = pod_pools(written.group.constants)
         if any(whole.dumped.of_workload.get(each.name) for each in pools) and not self._recovers(written, cell, DUMP):
             return False
-        nodes = {each.name: own for each in pools if (own := _first_nodes(trace, each))}
+        nodes = first_nodes(trace, written.group.constants)
         return self._recovers(written, cell, str(Placement(further={**given.further, **nodes}))) is False
 
     def _group_of(self, cell: CellKey) -> WrittenGroup | None:
@@ -137,10 +137,6 @@ def _has_all_that_scores_read(plan: EventPlan, group: WorkloadGroup) -> bool:
 def _has_preference(pod: PlacedPod, other: PlacedPod) -> bool:
     terms = *pod.spec.preferred_pod_affinity, *pod.spec.preferred_pod_anti_affinity
     return any(term_matches(pod, each.pod_affinity_term, other) for each in terms)
-
-
-def _first_nodes(trace: Trace, pool: PodPool) -> list[str]:
-    return [node for p in pool.pods if (node := trace.states[0].get(f"pods[{p}].node"))]
 
 
 def _in_all_placements(plan: EventPlan, group: WorkloadGroup, preparation: Preparation) -> Subject | None:

@@ -19,9 +19,10 @@ from clusterproof.checker.results.trace import Trace
 from clusterproof.checker.results.verdict import Verdict
 from clusterproof.checker.search.replay.pinned import properties_named
 from clusterproof.checker.search.replay.replay import ReplayError, steps_named
+from clusterproof.checker.search.shared.answers import Counterexample
 from clusterproof.checker.search.shared.memo import remember
 from clusterproof.checker.search.walks.context import MAX_RUNS_IN_WALKS, WalkContext
-from clusterproof.checker.search.walks.embedding import MAX_STEPS, is_broken_in_whole
+from clusterproof.checker.search.walks.embedding import MAX_STEPS, repeated_in_whole
 from clusterproof.data_classes import define
 from clusterproof.deadlines import Overdue
 from clusterproof.errors import ImpureError, UserCodeError
@@ -64,6 +65,17 @@ def with_confirmation(result: CheckResult, subject: Subject, until: float) -> Ch
         warning = f"some counterexamples ran only without the other workloads: {listed(names, MAX_NAMES)}"
         return attrs.evolve(result, warnings=(*result.warnings, warning))
     return result
+
+
+def repeated_trace(context: WalkContext, start: str, trace: Trace) -> Counterexample | None:
+    """The counterexample of a whole system that follows the trace of a part from a row; None if that run passes."""
+    with suppress(ReplayError, UserCodeError, ImpureError):
+        steps = steps_named(context.compiled, trace.run["steps"])
+        stem = steps[: trace.run["loop_from"]]
+        for part in properties_named(context.compiled, trace.property_name, trace.object_name, trace.kind):
+            if found := repeated_in_whole(context, start, part, trace.says, stem, steps[len(stem) :]):
+                return found
+    return None
 
 
 def _confirmed_traces(system: System[Any], traces: Sequence[Trace], until: float) -> set[int]:
@@ -127,16 +139,7 @@ class _WholeCluster:
     def repeats(self, trace: Trace, start: str) -> bool:
         """Whether the steps of a trace break its claim here, too."""
         self._poll()
-        compiled = self._context.compiled
-        try:
-            steps = steps_named(compiled, trace.run["steps"])
-            stem = steps[: trace.run["loop_from"]]
-            parts = properties_named(compiled, trace.property_name, trace.object_name, trace.kind)
-            return any(
-                is_broken_in_whole(self._context, start, part, trace.says, stem, steps[len(stem) :]) for part in parts
-            )
-        except (ReplayError, UserCodeError, ImpureError):
-            return False
+        return repeated_trace(self._context, start, trace) is not None
 
     def _at_rest(self, placement: Placement, seed: int, fault_free: System[Any]) -> Any:
         from clusterproof.models.kubernetes.setup.initial.deployed import placed_state

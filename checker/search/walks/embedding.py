@@ -7,11 +7,12 @@ from collections.abc import Sequence
 
 from attrs import field
 
-from clusterproof.checker.search.shared.breadth_first import StepName
+from clusterproof.checker.search.shared.answers import Counterexample
+from clusterproof.checker.search.shared.breadth_first import Path, StepName
 from clusterproof.checker.search.walks.candidates import depends_on_ending, is_broken_by, is_broken_in
 from clusterproof.checker.search.walks.context import WalkContext
 from clusterproof.checker.search.walks.enabled import Enabled
-from clusterproof.checker.search.walks.fair_suffix import SuffixGraph, is_pending_on
+from clusterproof.checker.search.walks.fair_suffix import SuffixGraph, is_pending_on, with_prefix
 from clusterproof.data_classes import define
 from clusterproof.runtime.instances import Instance, PropertyInstance, Step
 from clusterproof.runtime.schema import differing_slots
@@ -20,29 +21,33 @@ MAX_STEPS = 10_000
 """The maximum length of the run."""
 
 
-def is_broken_in_whole(
+def repeated_in_whole(
     context: WalkContext,
     start: str,
     instance: PropertyInstance,
     says: str,
     stem: Sequence[StepName],
     loop: Sequence[StepName],
-) -> bool:
-    """Whether a run of the whole system that follows the steps of a part breaks the same claim.
+) -> Counterexample | None:
+    """A run of the whole system that follows the steps of a part, if it breaks the same claim.
 
-    Each step of that run is possible in the whole system, so True is certain. False means only that this run failed.
+    Each step of that run is possible in the whole system, so a result is certain. None means only that this run failed.
     """
     run = _Run(context, context.enabled_at(start), frozenset(each for each, _ in (*stem, *loop)))
     for step_name in stem:
         run.follow(step_name)
     if not depends_on_ending(instance):
-        steps = reversed(list(zip(run.rows, run.steps, strict=False)))
-        is_broken = any(is_broken_by(context, instance, says, row, step) for row, step in steps)
-        return is_broken or is_broken_in(context, instance, says, start)
+        for length in range(len(run.steps), 0, -1):
+            if is_broken_by(context, instance, says, run.rows[length - 1], run.steps[length - 1]):
+                return Counterexample(instance=instance, says=says, path=run.path(length))
+        is_broken = is_broken_in(context, instance, says, start)
+        return Counterexample(instance=instance, says=says, path=run.path(0)) if is_broken else None
     first = run.repeat(loop)
     pending = instance.prop.kind == "leads_to" and is_pending_on(context, instance, run.rows[: first + 1])
     graph = SuffixGraph(context, run.rows[first:], zip(run.rows, run.steps, strict=False))
-    return graph.violation(instance, pending=pending) is not None
+    if (found := graph.violation(instance, pending=pending)) is None:
+        return None
+    return with_prefix(run.path(run.rows.index(found.path.rows[0], first)), found)
 
 
 @define(eq=False)
@@ -59,6 +64,11 @@ class _Run:
 
     def __attrs_post_init__(self) -> None:
         self.rows = [self.enabled.row]
+
+    def path(self, length: int) -> Path:
+        """Its first steps."""
+        steps = tuple((each.instance, each.label) for each in self.steps[:length])
+        return Path(steps=steps, rows=tuple(self.rows[: length + 1]))
 
     def follow(self, step_name: StepName) -> None:
         """Take a step of the part, after those that have to come first. Leave it out if it stays impossible."""

@@ -4,7 +4,6 @@ from __future__ import annotations
 
 import io
 from collections.abc import Iterator, Sequence
-from functools import partial
 from typing import Self
 
 import attrs
@@ -36,6 +35,7 @@ from clusterproof.checker.k8s.recovery.searches.large_searches import (
     only_simulated,
     with_allowed_work,
 )
+from clusterproof.checker.k8s.recovery.searches.quota_replay import NEEDS_THE_QUOTA, QuotaReplay
 from clusterproof.checker.k8s.recovery.searches.unsearched import UNFINISHED
 from clusterproof.checker.render.focus import is_event
 from clusterproof.checker.reports.terminal.progress import ProgressLine
@@ -70,7 +70,6 @@ EXCEEDS_THE_MODEL = StopReason("There are too many pods or objects for this comm
 UNKNOWN_EFFECTS = StopReason(
     "This event can be checked only on your own nodes, and without further faults. Add --nodes FILE, and name no fault."
 )
-NEEDS_THE_QUOTA = "The answer may depend on how long a ResourceQuota delays new pods."
 TOO_LARGE = (StoppedBy.STATES, StoppedBy.SECONDS, StoppedBy.MEMORY, StoppedBy.OTHER)
 """The last is also the reason if not even the placements were found."""
 
@@ -167,7 +166,9 @@ class EventSearch:
         limit = TimeLeft(bounds.seconds)
         subject, result = self._checked(self.request, check, bounds, progress, delays)
         if self.group.under_quota is not None:
-            result = _without_refutations(result)
+            replay = QuotaReplay(self.plan, self.group, self.question, limit)
+            # A search without the uncordon is never reported, so its counterexamples are not worth a replay.
+            result = replay.judged(result, known=self.refuted if self.has_uncordon else result.properties)
         first = subject.system.initial_states[0]
         limits = [*limits_of_event(self.plan, self.question, result, first)]
         found = self._with_cells(GroupResult.of(subject, result), first.scope, limits)
@@ -376,7 +377,7 @@ class _Attempts:
         search = attrs.evolve(search, lifted=promise.answered)
         delayed = self.once(search, promise.delays | late)
         if search.has_uncordon and _needs_the_quota(search, delayed):
-            return self._without_checkpoints(self.bounds).under_the_quota(search)
+            return self._without_checkpoints(self.bounds).under_the_quota(search, delayed)
         if not (promise.delays | late and delayed.refuted) or search.group.under_quota:
             return delayed
         again = self._without_checkpoints(self.bounds)
@@ -390,15 +391,18 @@ class _Attempts:
         together = attrs.evolve(search, group=group, within_reach=frozenset(), lifted=followed)
         return together.skipped(EXCEEDS_THE_MODEL) if group.exceeds_the_model else again.once(together)
 
-    def under_the_quota(self, search: EventSearch) -> EventResult:
+    def under_the_quota(self, search: EventSearch, delayed: EventResult) -> EventResult:
         """Search for the same cells with the quota, and with all workloads that it counts.
 
         No simulation stands in for this search, because the failure without the quota may be real.
+        delayed: the result without the quota. What the group has repeated of it stays refuted.
         """
         group, rows = search.group.under_quota, search.group.workloads
         assert group is not None
         group = attrs.evolve(group, workloads=rows, judged_elsewhere=frozenset(group.workloads).difference(rows))
-        together = attrs.evolve(search, group=group)
+        known = {one.key for one in search.refuted}
+        repeated = (one for one in _refuted(delayed) if one.key not in known)
+        together = attrs.evolve(search, group=group, refuted=(*search.refuted, *repeated))
         if group.exceeds_the_model:
             return together.skipped(EXCEEDS_THE_MODEL)
         return attrs.evolve(self.beside_guards(together), simulated=None)
@@ -440,23 +444,20 @@ def _with_other_size(search: EventSearch, record: Simplification, found: EventRe
 
 
 def _with_refutations(found: EventResult, other: EventResult) -> EventResult:
-    refuted = {one.key: one for one in other.result.properties if one.verdict is Verdict.REFUTED}
+    refuted = {one.key: one for one in _refuted(other)}
     properties = (*refuted.values(), *(one for one in found.result.properties if one.key not in refuted))
     cells = (*found.cells, *(each for each in other.cells if each.verdict is Verdict.REFUTED))
     return attrs.evolve(found, result=attrs.evolve(found.result, properties=properties), cells=cells)
 
 
-def _without_refutations(result: CheckResult) -> CheckResult:
-    """A run without the quota may have an order that the quota forbids, or a delay that it never causes."""
-    doubt = partial(attrs.evolve, verdict=Verdict.UNDETERMINED, reason=NEEDS_THE_QUOTA, traces=())
-    properties = (doubt(one) if one.verdict is Verdict.REFUTED else one for one in result.properties)
-    return attrs.evolve(result, properties=tuple(properties))
-
-
 def _needs_the_quota(search: EventSearch, found: EventResult) -> bool:
-    """Whether only the search without the quota fails. A simulation may have blocked the drain of another node."""
-    of_nodes = {one.name for one in search.refuted if one.object_name.startswith("Node/")}
+    """Whether only the search without the quota fails. A run with it may have blocked the drain of another node."""
+    of_nodes = {one.name for one in (*search.refuted, *_refuted(found)) if one.object_name.startswith("Node/")}
     return any(NEEDS_THE_QUOTA in parts_of(one.reason) and one.name not in of_nodes for one in found.result.properties)
+
+
+def _refuted(found: EventResult) -> list[PropertyResult]:
+    return [one for one in found.result.properties if one.verdict is Verdict.REFUTED]
 
 
 def _proved(found: EventResult) -> set[PropertyKey]:
