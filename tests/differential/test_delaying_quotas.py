@@ -20,6 +20,7 @@ from clusterproof.checker.k8s.recovery.caveats import delaying_quotas
 from clusterproof.checker.k8s.recovery.plan import WorkloadGroup
 from clusterproof.checker.k8s.recovery.scenarios.beside_proofs import RunsBesideProofs
 from clusterproof.checker.k8s.recovery.searches import event_search
+from clusterproof.checker.k8s.recovery.searches.quota_replay import QuotaReplay
 from clusterproof.models.kubernetes.one_way_needs import Delay, with_delays, without_uncordon
 
 pytestmark = [pytest.mark.slow, pytest.mark.usefixtures("in_empty_folder")]
@@ -73,14 +74,18 @@ WORDS = ("pause", "budget", "half", "pinned", "impatient", "tolerant", "init", "
 
 
 def drawn_input(chance: random.Random) -> tuple[str, str]:
-    """Draw the options and the manifests for two workloads, under a quota that may just hold them and a rollout."""
+    """Draw the options and the manifests for two workloads, under a quota and on nodes that may just hold them."""
     sizes = chance.choice([[1, 1], [1, 1], [2, 1]])
     kinds = [chance.choice(("deployment", "deployment", "ordered", "parallel")) for _ in sizes]
     pairs = [*zip(kinds, sizes, strict=True)]
-    words = (" ".join([k, str(n), *chance.sample((*WORDS, *OF_SPECS[k]), chance.randrange(3))]) for k, n in pairs)
-    pods = sum(sizes) + max(n if k == "deployment" else 0 for k, n in pairs) - (chance.random() < 0.1)
+    words = [" ".join([k, str(n), *chance.sample((*WORDS, *OF_SPECS[k]), chance.randrange(3))]) for k, n in pairs]
+    pods = sum(sizes) + chance.choice((0, max(n if k == "deployment" else 0 for k, n in pairs)))
+    pods -= chance.random() < 0.1
     limit = quota({"count/pods" if chance.random() < 0.1 else "pods": pods})
     event = chance.choice(("upgrade", "upgrade", "worker-lost", "rollout", "container-crash"))
+    if chance.random() < 0.5:
+        nodes = [node(f"worker-{n}", size={"cpu": sum(sizes) - 1, "memory": "8Gi"}) for n in (1, 2)]
+        return f"{event} --bound states=5000", small(*(f"{e} large" for e in words), more=(limit, *nodes)).text()
     return f"{event} {chance.choice(('', '--workers 2'))} --bound states=5000", small(*words, more=(limit,)).text()
 
 
@@ -157,6 +162,7 @@ DELETIONS = [{"apiGroups": [""], "apiVersions": ["v1"], "operations": ["DELETE"]
 GUARD = webhook("gate", rules=DELETIONS, objectSelector={"matchLabels": {"app": "web"}})
 RETURNING = workload(pod={"tolerations": [{"operator": "Exists", "effect": "NoSchedule"}]})
 LARGE = [workload(name, requests(cpu="600m")) for name in ("api", "web")]
+TIED = workload("web", requests(cpu="600m"), pod={"nodeSelector": {HOSTNAME: "n1"}})
 URGENT = workload("db", pod={"priorityClassName": "system-cluster-critical", **builder.apart("web")})
 
 
@@ -173,18 +179,17 @@ KEPT = {
         True,
     ),
     "endless evictions": ("worker-lost", [API, RETURNING, ROOMY], "_deleted_pods_stop_counting", True),
-    "full nodes": ("upgrade", [*LARGE, *nodes_of(1), ROOMY], "_may_lack_capacity", False),
-    "preemption": ("upgrade", [API, WEB, URGENT, quota({"pods": 4})], "_may_lack_capacity", False),
+    "a stranded pod": ("upgrade", [LARGE[0], TIED, *nodes_of(1), ROOMY], "_may_lack_capacity", False),
+    "preemption": ("upgrade", [API, WEB, URGENT, quota({"pods": 4})], "_may_preempt_its_own", False),
     "a Job under a budget": (
         "upgrade",
         [API, WEB, builder.job("once"), budget("once", {"job-name": "once"}), quota({"pods": 6})],
         "_can_stand_alone",
         True,
     ),
-    "a second quota": ("upgrade", [API, WEB, ROOMY, builder.with_metadata(quota({"pods": 2}), name="tight")], "", None),
+    "a second quota": ("rollout", [API, WEB, ROOMY, builder.with_metadata(quota({"pods": 2}), name="tight")], "", None),
     "an added fault": ("upgrade --fault crash-container=1", [API, WEB, ROOMY], "", None),
     "an added property": ("upgrade --property quotas-are-kept", [API, WEB, ROOMY], "", None),
-    "nodes of a given size": ("upgrade --workers 2 --set node_cpu=1", [*LARGE, ROOMY], "", None),
 }
 """The options and the objects, the function that keeps them together, and its wrong answer."""
 
@@ -217,6 +222,15 @@ def test_a_roomy_quota_changes_no_cell(objects, searched):
     assert not any(map(has_quota, searched))
 
 
+@pytest.mark.usefixtures("blind")
+@pytest.mark.parametrize(("options", "nodes"), [("", nodes_of(1)), ("--workers 2 --set node_cpu=1", [])])
+def test_a_wait_for_capacity_joins_no_group(options, nodes, searched):
+    """A late creation takes no more from the other pods than a late binding does."""
+    apart = shown(f"upgrade {options}", *LARGE, *nodes, ROOMY)
+    assert not any(map(has_quota, searched))
+    assert apart == shown(f"upgrade {options} {JOINED}", *LARGE, *nodes, ROOMY)
+
+
 # ---------------------------------------------------------------- failures, and the record
 
 
@@ -228,16 +242,42 @@ def test_a_failure_without_the_quota_is_no_finding(monkeypatch):
     assert shown("upgrade --workers 2", API, PINNED, ROOMY) == [PLAIN, "UNDETERMINED"]
 
 
-@pytest.mark.parametrize("is_blind", [False, True])
-def test_a_counterexample_has_the_quota(is_blind, request, searched):
-    """A flaw refutes only its own workload, by a trace that replays, whether a simulation or a search finds it."""
-    if is_blind:
+@pytest.mark.parametrize("finder", ["simulation", "replay", "joined search"])
+def test_a_counterexample_has_the_quota(finder, request, searched, monkeypatch):
+    """A flaw refutes only its own workload, by a trace that replays, and only the last resort is the joined search."""
+    if finder != "simulation":
         request.getfixturevalue("blind")
+    if finder == "joined search":
+        monkeypatch.setattr(QuotaReplay, "_repeated", lambda *_: None)
     assert shown("upgrade --out traces", API, WEB, budget(minAvailable=1), ROOMY) == [PLAIN, REFUTED]
-    assert any(map(has_quota, searched)) == is_blind
+    assert any(map(has_quota, searched)) == (finder == "joined search")
     traces = [*Path("traces").glob("*.json")]
     assert {run_command("replay", str(each)).code for each in traces} == {0}
     assert all("quotas[team]" in each.read_text(encoding="utf-8") for each in traces)
+
+
+def test_a_flaw_in_a_rare_placement_needs_no_joined_search(searched):
+    """Two pods with disks in the same zone block a drain, which the whole group repeats under its tight quota."""
+    zones = [
+        node(f"n{number}", {builder.ZONE: zone}, {"cpu": 4, "memory": "8Gi"}) for number, zone in enumerate("aab", 1)
+    ]
+    database = small("ordered 2 disk budget", more=(WEB, quota({"pods": 3}), *zones)).text()
+
+    assert shown("upgrade --set storage_classes=default=zonal --out traces", database) == [PLAIN, REFUTED]
+    assert not any(map(has_quota, searched))
+    (trace,) = Path("traces").glob("replicas-converge*.json")
+    assert '"StatefulSet/one=n' in trace.read_text(encoding="utf-8")
+    assert run_command("replay", str(trace)).code == 0
+
+
+@pytest.mark.usefixtures("blind")
+def test_a_replay_blames_no_part_for_the_drain_that_another_blocks(monkeypatch):
+    """The pinned pod fails only by a planted delay, and in the replay by its neighbour's budget, which is no flaw."""
+    monkeypatch.setattr(event_search, "with_delays", lambda system, late: without_uncordon(system) if late else system)
+    blocking = workload("api", pod={"nodeSelector": {HOSTNAME: "worker-1"}}), budget("api", minAvailable=1)
+    assert shown("upgrade --workers 2", *blocking, PINNED, ROOMY) == [REFUTED, "UNDETERMINED"]
+    monkeypatch.setattr(QuotaReplay, "_is_to_blame", lambda *_: True)
+    assert shown("upgrade --workers 2", *blocking, PINNED, ROOMY) == [REFUTED, REFUTED]
 
 
 def test_the_parts_share_the_uncordon():
@@ -289,14 +329,14 @@ def test_a_pinned_pod_waits_for_a_drain_that_fails_at_the_largest_size(maximum, 
     assert shown("upgrade --workers 2", workload("api", pod=here), *scaled, quota({"pods": 5}))[0] == expected
 
 
-@pytest.mark.parametrize("pods", [2, 3], ids=["joined", "apart"])
+@pytest.mark.parametrize("options", [JOINED, ""], ids=["joined", "apart"])
 @pytest.mark.parametrize(("web", "expected"), [(PINNED, BUT), (WEB, PLAIN)], ids=["pinned", "free"])
-def test_a_pinned_pod_waits_for_the_finalizer_of_a_neighbour(pods, web, expected):
+def test_a_pinned_pod_waits_for_the_finalizer_of_a_neighbour(options, web, expected):
     """It gets the caveat whether or not the quota joins both searches."""
     api = workload("api")
     api["spec"]["template"]["metadata"]["finalizers"] = ["example.com/backup"]
 
-    assert shown("upgrade --workers 2", api, web, quota({"pods": pods}))[1] == expected
+    assert shown(f"upgrade --workers 2 {options}", api, web, ROOMY)[1] == expected
 
 
 @pytest.mark.parametrize(("fails_apart", "expected"), [(True, "UNDETERMINED"), (False, PLAIN)])
