@@ -3,7 +3,7 @@
 Such a property gets a copy of what it may know instead of the cluster. So it cannot see beyond the workload's group,
 and a proof for that group is one for the cluster.
 
-Source: the project's own; see docs/guides/test-your-manifests.md.
+Source: the project's own; see docs/guides/test-in-pytest.md.
 """
 
 from __future__ import annotations

@@ -89,7 +89,7 @@ class Action(_Named, Generic[P]):
     for the one pod in the argument p.
     """
     recomputes: bool | tuple[str, ...] = False
-    """The fields that the action derives from other fields; True means all of `writes`. See docs/language.md."""
+    """The fields that the action derives from other fields; True means all of `writes`. See docs/reference/language.md."""
     last: bool = False
     """Whether the step waits until no other urgent step is possible."""
     weight: float = 1

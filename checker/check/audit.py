@@ -1,4 +1,4 @@
-"""Audits proofs that used a reduction, by seeded random runs of the system without any: see docs/reductions.md."""
+"""Audits proofs that used a reduction, by seeded random runs of the system without any: see docs/explanation/reductions.md."""
 
 from __future__ import annotations
 

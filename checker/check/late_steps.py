@@ -1,4 +1,4 @@
-"""Tests whether a timed proof rests on the default that steps take no time: see docs/language.md.
+"""Tests whether a timed proof rests on the default that steps take no time: see docs/reference/language.md.
 
 In these random runs, time may pass before a step for which the user has written no timing, unless it reads a timer that
 is due. They are no runs of the system, so a false claim limits a proof, and refutes nothing.

@@ -28,7 +28,7 @@ MAX_FAILURES = 5
 
 @frozen(kw_only=True)
 class Options:
-    """The options for reading and validating a log: see docs/validating-logs.md."""
+    """The options for reading and validating a log: see docs/guides/validate-logs.md."""
 
     hidden: Sequence[Action[Any] | str] = ()
     order: Order | None = None

@@ -53,7 +53,7 @@ def system_from(
         environment, values, kinds, fetch, run_commands: as the options with these names. Without the first two, the
             folder of a chart gets its default values.
         group: the only objects of the manifests to use, such as `["Deployment/web", "Service/web"]`.
-        namespace, nodes, cluster, needs: as in a check file; see docs/check-files.md.
+        namespace, nodes, cluster, needs: as in a check file; see docs/reference/configuration.md.
         events: `"all"`, or some such as `["rollout"]`, from which everything must recover; for `check` and `explore`.
         faults: the budget of each fault: `{"crash-node": 1}`, or `{"crash-node": {"budget": 1, "heals": False}}`.
         actions: the things that the user may do: `[{"scale": "deployment/web", "replicas": [2, 3]}]`.

@@ -65,7 +65,7 @@ def operator_system(
     without: Sequence[str] = (),
     may_stay: Sequence[str] = (),
 ) -> System[OperatorState]:
-    """A system that runs an operator's own code. docs/operators.md explains the arguments. Raises SpecError.
+    """A system that runs an operator's own code. docs/guides/check-an-operator.md explains the arguments. Raises SpecError.
 
     Paths are relative to the file that calls this function, or else to the current folder.
     """

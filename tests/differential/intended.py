@@ -168,7 +168,7 @@ class Difference:
 
     reason: str
     example: str
-    """A code in docs/diagnostics.md, or a name in excused_clusters.py."""
+    """A code in docs/reference/codes.md, or a name in excused_clusters.py."""
     applies: Callable[[Results], bool] = lambda _: False
     """Whether the commands may disagree like this on an example that `--explain` prints."""
     excuses: Callable[[Failure], bool] = lambda _: False

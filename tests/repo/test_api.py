@@ -1,4 +1,4 @@
-"""docs/api.md lists what users may import, and every module that the source names in a string exists."""
+"""docs/reference/api.md lists what users may import, and every module that the source names in a string exists."""
 
 from __future__ import annotations
 
@@ -20,7 +20,7 @@ MODULE_IN_A_STRING = re.compile(r'"(clusterproof\.(?:checker|models|properties)\
 @pytest.fixture(scope="module")
 def listed(checkout: Checkout) -> set[tuple[str, str]]:
     """Return each (module, name) on the page."""
-    rows = ROW.findall((checkout.root / "docs/api.md").read_text(encoding="utf-8"))
+    rows = ROW.findall((checkout.root / "docs/reference/api.md").read_text(encoding="utf-8"))
     return {(module, name) for module, names in rows for name in re.findall(r"`(\w+)`", names)}
 
 

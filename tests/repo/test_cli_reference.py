@@ -1,4 +1,4 @@
-"""docs/cli.md is made from the parser. Run this file with `--rewrite-snapshots` to write it again."""
+"""docs/reference/commands.md is made from the parser. Run this file with `--rewrite-snapshots` to write it again."""
 
 from __future__ import annotations
 

@@ -1,4 +1,4 @@
-"""Drills the example of each diagnostic, and makes docs/diagnostics.md and docs/drill-assumptions.md.
+"""Drills the example of each diagnostic, and makes docs/reference/codes.md and docs/reference/codes.md.
 
 Run this file with `-m '' --rewrite-snapshots` to write the messages and the pages again.
 """

@@ -289,7 +289,7 @@ def test_each_example_of_an_extension_works(checkout: Checkout, reader: Reader) 
 
 def test_all_actions_of_the_user_are_on_the_page(checkout: Checkout) -> None:
     """The table of check files has a line for each action of the user, with the words of `clusterproof list`."""
-    page = (checkout.root / "docs/check-files.md").read_text(encoding="utf-8")
+    page = (checkout.root / "docs/reference/configuration.md").read_text(encoding="utf-8")
     lines = [line for line in page.splitlines() if line.startswith("| `{")]
 
     assert lines == [f"| `{command.example}` | {command.does} |" for command in USER_COMMANDS]
@@ -297,7 +297,7 @@ def test_all_actions_of_the_user_are_on_the_page(checkout: Checkout) -> None:
 
 def test_all_names_of_the_language_are_on_its_page(checkout: Checkout) -> None:
     """The reference page explains every name that the package exports, and every argument of System."""
-    page = (checkout.root / "docs/language.md").read_text(encoding="utf-8")
+    page = (checkout.root / "docs/reference/language.md").read_text(encoding="utf-8")
     arguments = [each.name for each in attrs.fields(clusterproof.System) if each.name not in NOT_FOR_USERS]
 
     assert [name for name in clusterproof.__all__ if f"`{name}`" not in page] == []

@@ -1,4 +1,4 @@
-"""docs/kubernetes-model.md names every component, and the assumptions that every check prints."""
+"""docs/explanation/what-a-proof-covers.md names every component, and the assumptions that every check prints."""
 
 from __future__ import annotations
 

@@ -1,4 +1,4 @@
-"""docs/settings.md is made from the table of settings. Run this file with `--rewrite-snapshots` to write it again."""
+"""docs/reference/configuration.md is made from the table of settings. Run this file with `--rewrite-snapshots` to write it again."""
 
 from __future__ import annotations
 
@@ -40,7 +40,7 @@ NOTES = {
 
 
 def test_the_page_has_every_setting(checkout, request) -> None:
-    """docs/settings.md has a row for each setting, under its topic."""
+    """docs/reference/configuration.md has a row for each setting, under its topic."""
     parts = [HEAD]
     for topic, settings in SETTINGS.items():
         rows = (f"| `{each.name}` | {each.meaning} | {each.values} | {each.default} |\n" for each in settings)

@@ -67,7 +67,7 @@ def test_our_own_workflow_is_valid(checkout: Checkout) -> None:
 
 
 def test_the_page_has_them_all(checkout: Checkout) -> None:
-    """docs/ci.md links to each file."""
+    """docs/guides/check-pull-requests.md links to each file."""
     page = (checkout.root / "docs" / "ci.md").read_text()
 
     assert [path.name for path in (checkout.root / "docs" / "ci").iterdir() if f"](ci/{path.name})" not in page] == []
@@ -80,7 +80,7 @@ def test_there_is_one_workflow(checkout: Checkout, tmp_path: Path) -> None:
     main(["init", str(tmp_path), "--workflow"])
 
     assert (tmp_path / ".github/workflows/clusterproof.yml").read_text() == text
-    assert (checkout.root / "docs/ci.md").read_text().split("```")[1].removeprefix("text") in text
+    assert (checkout.root / "docs/guides/check-pull-requests.md").read_text().split("```")[1].removeprefix("text") in text
 
 
 def test_commands_exist(checkout: Checkout) -> None:

@@ -158,7 +158,7 @@ def test_a_claim_that_is_being_deleted_stops_new_pods():
 
 def test_the_manual_has_each_exemption(checkout):
     """The table has a row for each."""
-    page = (checkout.root / "docs/events.md").read_text()
+    page = (checkout.root / "docs/reference/events.md").read_text()
 
     assert all(f"| `{each.name.lower().replace('_', '-')}` |" in page for each in Exemption)
 

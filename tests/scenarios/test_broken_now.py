@@ -1,4 +1,4 @@
-"""A check starts from the cluster that a dump shows: see docs/running-clusters.md."""
+"""A check starts from the cluster that a dump shows: see docs/guides/check-a-running-cluster.md."""
 
 from types import SimpleNamespace
 

@@ -1,4 +1,4 @@
-"""Each command gives each of its exit codes, as docs/verdicts.md lists them.
+"""Each command gives each of its exit codes, as docs/reference/verdicts.md lists them.
 
 Scripts read nothing but this number, so these tests stay quick whatever they take. They look only at commands.
 """

@@ -195,7 +195,7 @@ def test_only_an_unchanged_cluster_is_changed() -> None:
 
 def test_the_manual_has_the_right_parameters() -> None:
     """Each action in its table exists with these parameters."""
-    page = (Path(__file__).parents[2] / "docs/components.md").read_text()
+    page = (Path(__file__).parents[2] / "docs/guides/model-your-controller.md").read_text()
     listed = dict(re.findall(r"^\| `([\w-]+\.\w+)\(c, (.*?)\)`", page, re.MULTILINE))
 
     assert BIND in listed

@@ -394,6 +394,6 @@ def test_other_nodes_of_the_whole_cluster_are_a_change():
 
 def test_the_manual_names_each_limit(checkout):
     """The table of limits has a row for each code."""
-    rows = re.findall(r"^\| `([a-z-]+)` \|", (checkout.root / "docs/verdicts.md").read_text(), re.MULTILINE)
+    rows = re.findall(r"^\| `([a-z-]+)` \|", (checkout.root / "docs/reference/verdicts.md").read_text(), re.MULTILINE)
 
     assert {each.code for each in LimitKind} <= {*rows}

@@ -1,6 +1,6 @@
 """The clusters that are assumed where the user has described none: the presets `check`, `drill` and `events`.
 
-docs/inputs.md has their table. Stored traces name only what the user gave, so they depend on these defaults.
+docs/reference/configuration.md has their table. Stored traces name only what the user gave, so they depend on these defaults.
 """
 
 from __future__ import annotations

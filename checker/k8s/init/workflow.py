@@ -52,7 +52,7 @@ $news
           if [ -n "$id" ]; then gh api --silent -X PATCH "$issues/comments/$id" -f body="$body"
           elif [ "$has_news" = yes ]; then gh api --silent "$issues/$NUMBER/comments" -f body="$body"; fi
 """
-"""For one environment, the result is in docs/ci.md and docs/ci/new-findings.yml.
+"""For one environment, the result is in docs/guides/check-pull-requests.md and docs/ci/new-findings.yml.
 
 All checks are steps of one job, so that one required status check and one comment answer for all environments.
 """

@@ -1,7 +1,7 @@
 """The controllers and faults that a test adds to a cluster, and the functions with which they read and change it.
 
 They see the whole cluster, and may name any node or pod. So no reduction may assume without a test that two of these
-are alike, or that two workloads are independent. Source: the project's own; see docs/python-tests.md.
+are alike, or that two workloads are independent. Source: the project's own; see docs/guides/test-in-pytest.md.
 """
 
 from __future__ import annotations

@@ -1,7 +1,7 @@
 """Custom controllers: a CustomResourceDefinition, its objects, and a reconcile function in Python.
 
 Unlike in `models/operators`, the controller is written for the model, and runs among nodes and pods. The names that
-this file exports are promised in docs/api.md.
+this file exports are promised in docs/reference/api.md.
 """
 
 from __future__ import annotations

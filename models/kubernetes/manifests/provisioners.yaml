@@ -1,4 +1,4 @@
-# The kind of volumes that each provisioner makes. docs/inputs.md explains the kinds.
+# The kind of volumes that each provisioner makes. docs/reference/configuration.md explains the kinds.
 #
 # names:      parts of the provisioner's name, because installations add words of their own
 # parameters: for a parameter of the StorageClass, patterns of values that give another kind; all in lower case

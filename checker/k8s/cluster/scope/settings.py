@@ -1,6 +1,6 @@
 """Every setting of a cluster: what `--set` and the `scope` of a check file accept.
 
-`clusterproof list`, the schema of check files and docs/settings.md are made from this table.
+`clusterproof list`, the schema of check files and docs/reference/configuration.md are made from this table.
 """
 
 from __future__ import annotations

@@ -134,7 +134,7 @@ def coverage_notes(coverage: Coverage, *, verbose: bool) -> Iterator[str]:
 
 
 def coverage_json(coverage: Coverage) -> dict[str, Any]:
-    """Plain values; docs/drill-json.md has the schema."""
+    """Plain values; docs/reference/json.md has the schema."""
     return {
         "text": coverage_text(coverage),
         "drilled": coverage.drilled,

@@ -1,4 +1,4 @@
-"""A drain for other programs: its exit code, its answers and its JSON. docs/drill-json.md has the schema."""
+"""A drain for other programs: its exit code, its answers and its JSON. docs/reference/json.md has the schema."""
 
 from collections.abc import Iterator
 from typing import Any

@@ -1,4 +1,4 @@
-"""The answers of a drill as JSON; docs/drill-json.md has the schema."""
+"""The answers of a drill as JSON; docs/reference/json.md has the schema."""
 
 from collections.abc import Collection, Iterable, Mapping, Sequence
 from math import inf

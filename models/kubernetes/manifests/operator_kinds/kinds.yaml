@@ -1,4 +1,4 @@
-# What operators make of custom objects, with their default settings. docs/operator-kinds.md describes the format.
+# What operators make of custom objects, with their default settings. docs/reference/operator-kinds.md describes the format.
 
 - kind: Cluster.postgresql.cnpg.io
   source: cloudnative-pg/cloudnative-pg, pkg/specs

@@ -1,4 +1,4 @@
-"""The assumed clusters are those of the table in docs/inputs.md."""
+"""The assumed clusters are those of the table in docs/reference/configuration.md."""
 
 from __future__ import annotations
 
