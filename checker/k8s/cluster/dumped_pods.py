@@ -2,6 +2,10 @@
 
 A workload of the manifests may have more and larger pods than it says. Any other pod takes room, too: it either stays
 on its node, which is then smaller, or it gets a workload that stands in for its controller.
+
+If the pods of a workload differ in size, or a manifest lowers a request, a shortage is UNDETERMINED. If a manifest
+lowers `replicas`, the cells answer for the running number. These are then `unanswered`: a budget that would block, a
+workload that needs its own pods, and a needed workload that gets 0 replicas.
 """
 
 from __future__ import annotations

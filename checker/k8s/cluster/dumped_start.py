@@ -2,6 +2,10 @@
 
 The scheduler's filters apply only when a pod is bound. After a drain, a cordon or a new taint, pods may therefore run
 where no first deployment would put them. A check of events plays that placement in its scenarios.
+
+Nothing is proved about pods that do not fit there with the size of new pods, or that a taint evicts. The same holds for
+a Deployment with surplus pods, if it has a required spread or affinity, or a pod on a closed node. The setting
+`recovery` of pinned tests turns this start off.
 """
 
 from collections.abc import Callable, Iterator

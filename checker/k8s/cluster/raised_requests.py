@@ -1,6 +1,9 @@
 """Gives the pods of a dump the size that they have once the manifests are applied.
 
 A manifest that raises a request replaces every pod of its workload, so the pods that an event spares grow, too.
+
+A pod with a claim, or of a DaemonSet, is `unanswered` if it outgrows its node. The old size still counts for `drill
+--drain`, and outside the namespace of `-n`.
 """
 
 from __future__ import annotations

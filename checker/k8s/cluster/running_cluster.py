@@ -1,6 +1,10 @@
 """Prepares the cluster that the input shows. The drill, and checks with and without events, all begin here.
 
 Nothing in this module knows which command asks. A command that simplifies the result has to say so in its report.
+
+The workloads outside `-n`, and those of a dump in `--nodes`, get no rows, and an object in `-f` replaces its namesake.
+Their mistakes, health and scheduling rules fail nothing, unless they hinder a row or a drain. Without events, their
+pods move only if they share a rule or a host port with a checked workload, which gives the caveat `fixed-pods`.
 """
 
 from __future__ import annotations

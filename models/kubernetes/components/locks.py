@@ -1,6 +1,9 @@
 """Locks: of the pods of a workload that declares one, only one at a time is ready. The others are standbys.
 
 A lock needs no state. The pod that is ready holds it, also while it terminates, until it stops or fails its probe.
+
+It keeps the lock on a node that is cut off, too. Kubernetes counts standbys as unavailable, so a rolling update,
+OrderedReady or a budget may wait for them forever.
 """
 
 from __future__ import annotations

@@ -1,4 +1,8 @@
-"""Finds what holds up a drain now, although no search would show it: a budget, or a pod that never goes away."""
+"""Finds what holds up a drain now, although no search would show it: a budget, or a pod that never goes away.
+
+`drain-is-not-blocked` is REFUTED if a budget can never allow an eviction, whoever owns its pods. It is UNDETERMINED if
+the budget may still do so, as with a running Job, or an operator that may relax it.
+"""
 
 from __future__ import annotations
 

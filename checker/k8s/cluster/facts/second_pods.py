@@ -1,4 +1,8 @@
-"""Decides whether a workload may run twice. A second bot answers twice, and a second database has other data."""
+"""Decides whether a workload may run twice. A second bot answers twice, and a second database has other data.
+
+A StatefulSet never gets a second pod. A workload with a claim for one node, with the image or the port of a data store,
+or with `Recreate` gets one only if `--twice` names it.
+"""
 
 import re
 from collections.abc import Iterator

@@ -1,4 +1,7 @@
-"""Finds out how the workers are replaced, from node labels, a Karpenter NodePool or the user's settings."""
+"""Finds out how the workers are replaced, from node labels, a Karpenter NodePool or the user's settings.
+
+EKS starts only two new nodes in each zone at first, so it has less capacity than its preset assumes.
+"""
 
 from __future__ import annotations
 

@@ -1,4 +1,8 @@
-"""Control-plane nodes that also take ordinary pods, like the servers of k3s and RKE2."""
+"""Control-plane nodes that also take ordinary pods, like the servers of k3s and RKE2.
+
+Such a node is lost like a worker if the control plane works without it, and the others take over at once. With a
+further fault that may stop a node or a process, the cells are UNDETERMINED. They are so, too, if no node can be lost.
+"""
 
 from __future__ import annotations
 

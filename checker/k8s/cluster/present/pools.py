@@ -1,4 +1,8 @@
-"""The pools that get a further node when a pod needs one, and the maximum that the input shows for each."""
+"""The pools that get a further node when a pod needs one, and the maximum that the input shows for each.
+
+A new node copies an open worker of its pool, with its DaemonSets, and a lost node still counts against the maximum.
+Machine types are not modelled: if no copy helps, but the limits of a NodePool leave room, the cell is UNDETERMINED.
+"""
 
 from __future__ import annotations
 

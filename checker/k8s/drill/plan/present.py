@@ -1,4 +1,12 @@
-"""Plans where a drill starts if a dump or `--live` shows a real cluster, and what that leaves of each node."""
+"""Plans where a drill starts if a dump or `--live` shows a real cluster, and what that leaves of each node.
+
+Each pod keeps its node, labels, ports, requests and readiness, even where the scheduler would not place it today. Its
+template serves only for replacements and other placements. An autoscaled workload has its present size. The pods of a
+NotReady node are not replaced yet, and events leave that node out. Waiting for new pods is no outage, unless an event
+prolongs the wait or takes the last ready pod.
+The pods of Jobs, of other namespaces and of the other workloads in `--nodes` never move. An affinity to a workload in
+`--nodes` fails wrongly, so such a dump belongs in `-f`.
+"""
 
 import time
 from collections import Counter

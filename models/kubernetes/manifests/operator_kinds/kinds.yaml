@@ -1,4 +1,37 @@
-# What operators make of custom objects, with their default settings. docs/reference/operator-kinds.md describes the format.
+# What operators make of custom objects, with their default settings. A file for --kinds has the same format.
+#
+# An entry has `kind` with its API group, and lists its parts under `workloads`, `services` and `budgets`. Optional:
+#   source                where the facts come from
+#   related               other objects, as in class: [GatewayClass.gateway.networking.k8s.io, $(spec.gatewayClassName)]
+#   when, namespace       the condition under which its parts are made, and where; default: beside the custom object
+# Any part:
+#   name                  the name of the object that is made
+#   when, unless          the conditions under which it is made, and under which it is not
+#   each                  a list; the part is made for each `item`
+# A workload:
+#   kind, replicas        StatefulSet (the default) or Deployment; default: 1 replica
+#   labels, moreLabels    the labels that identify its pods; any further labels
+#   ports, resources      named ports, of which the first gets a readiness probe; requests and limits
+#   preStop               a pause in seconds
+#   volume, storageClass  a condition: each pod has a PersistentVolumeClaim; its class
+#   quorum, quorumGroup   a condition: a majority must run; workloads with the same group vote together
+#   stopped               a condition: it has no pods
+#   unread, otherPods     conditions on one field each, of which one suffices: the replicas are uncertain; further
+#                         pods are not drilled
+#   failover              the time until a lost leader is replaced, such as 15 or 2m; a list is added up
+#   apart, spread         the operator's anti-affinity (key, required, when); the topology keys of its soft spread
+#   pod                   one or several mappings that supply affinity, nodeSelector, priorityClassName, tolerations
+#                         and topologySpreadConstraints; they override `apart` and `spread`
+#   highlyAvailable       the field and value that a drill may propose for more instances. It proposes no other patch,
+#                         because the operator would undo it
+# A Service has `port` (one or several) and `leader` (whether it selects only the leader). A budget has `minAvailable`
+# or `maxUnavailable`. Both may have a `selector`; default: the labels of the first workload.
+#
+# $(spec.size|1) expands to the first alternative that has a value. A path begins with name, metadata, spec, item or a
+# related object. A key with dots goes in brackets, and a name selects an item of a list, as in
+# $(metadata.labels[example.org/team]) and $(spec.containers.main.resources). Services and budgets may also read the
+# numbers made.pods and made.voters. A condition is a single value, or a comparison A == B with ==, !=, <, <=, >, >= or
+# in. A list of conditions holds if all of them hold.
 
 - kind: Cluster.postgresql.cnpg.io
   source: cloudnative-pg/cloudnative-pg, pkg/specs

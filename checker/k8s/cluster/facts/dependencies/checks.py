@@ -1,4 +1,7 @@
-"""Dependencies in `check` and `explore`, which follow only the API server and locks by default."""
+"""Dependencies in `check` and `explore`, which follow only the API server and locks by default.
+
+Without events, a drain beside a certain wait is UNDETERMINED unless the setting is on.
+"""
 
 from __future__ import annotations
 

@@ -1,4 +1,7 @@
-"""Finds circular waits: the certain needs by which a workload waits for itself, directly or through others."""
+"""Finds circular waits: the certain needs by which a workload waits for itself, directly or through others.
+
+In a check, only `all-pods-restart` follows them. The other events ignore them, and their cells read `PROVED, but`.
+"""
 
 from __future__ import annotations
 

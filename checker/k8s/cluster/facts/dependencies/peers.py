@@ -1,4 +1,8 @@
-"""Guesses which workloads are ready only beside their peers, in a way that Kubernetes may never let them reach."""
+"""Guesses which workloads are ready only beside their peers, in a way that Kubernetes may never let them reach.
+
+`check` and `explore` simulate the loss of all pods as if the need were declared. If that hangs, the cells get the
+caveat `guessed-wait`. A guess never refutes, and `nothing` rejects it.
+"""
 
 from __future__ import annotations
 
