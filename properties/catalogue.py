@@ -95,7 +95,14 @@ _DEFAULT: tuple[Property[Any], ...] = (
     nodes.no_mass_eviction_after_outage,
     nodes.drain_is_not_blocked,
 )
-"""The properties that are checked by default, because ordinary clusters keep them."""
+"""The properties that are checked by default, because ordinary clusters keep them.
+
+Some surprising counterexamples are true. A node that is lost for good refutes `replicas-converge` for a StatefulSet
+until somebody gives the node up, `jobs-finish` from 1.31 on, and `deployment-deletion` with `cascade: foreground`.
+`rollout-status-ends` fails if pods are lost after a complete rollout, and `node-capacity` if a pod with `nodeName`
+takes the capacity of one that is bound but has not started. `at-most-one-pod-per-ordinal` fails with a grace period
+of 0 if a node is cut off, because the old container still runs.
+"""
 
 _WITH_DELAYS: tuple[Property[Any], ...] = (
     addresses.address_answers_while_time_passes,
@@ -128,7 +135,12 @@ _OPT_IN: tuple[Property[Any], ...] = (
     services.no_request_to_dead_endpoint,
     *_WITH_DELAYS,
 )
-"""The properties that are checked only when named: the laws of the store, and what Kubernetes does not promise."""
+"""The properties that are checked only when named: the laws of the store, and what Kubernetes does not promise.
+
+An ordinary rollout breaks `rollout-keeps-its-ceiling`, and a crash during one `rollout-keeps-its-floor`. An outage of
+the API server breaks `drain-terminates`. A deleted pod that stops more slowly than its Job's back-off breaks
+`jobs-keep-their-parallelism`, unless the Job has `podReplacementPolicy: Failed`.
+"""
 
 
 CATALOGUE: Mapping[str, tuple[Property[Any], ...]] = {

@@ -1,4 +1,9 @@
-"""Audits proofs that used a reduction, by seeded random runs of the system without any: see docs/explanation/reductions.md."""
+"""Audits proofs that used a reduction, by seeded random runs without any: see docs/explanation/reductions.md.
+
+The runs are the same in every check. They cannot find a single lost state, so hash compaction and the statement cache
+alone need no audit. Nor do they test that a goal is unreachable, that a property had nothing to check, or that the
+fairness of an abstract system is kept. If a time limit or Ctrl-C ends them, the proofs stay.
+"""
 
 from __future__ import annotations
 

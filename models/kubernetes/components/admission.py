@@ -2,6 +2,9 @@
 
 Nothing is read or written in a cluster without quotas, webhooks, restrictions on pods and deletable namespaces.
 Source: https://kubernetes.io/docs/reference/access-authn-authz/admission-controllers/
+
+Left out: a LimitRange's limits on claims, and its earlier versions; the warnings, audits, exemptions and server-wide
+defaults of Pod Security, of which only the labels `enforce` and `enforce-version` of a Namespace count.
 """
 
 from __future__ import annotations

@@ -2,6 +2,8 @@
 
 Writes are compare-and-swap if the client sends the resourceVersion that it has read. A client that reads and writes in
 one step cannot conflict. Source: https://kubernetes.io/docs/reference/using-api/api-concepts/
+
+Left out: stale watches and lists, priority and fairness, authorization, API versions and audit.
 """
 
 from __future__ import annotations

@@ -3,6 +3,9 @@
 Upstream compares the CPU usage with its target every 15 seconds. A sync that would change nothing is not a step here.
 After a change of the size, the next sync is 15 seconds later.
 
+Left out: other metrics, and the `tolerance` of a behavior. A pod that is no longer ready counts as starting. With
+policy periods over 15 seconds, scaling may lag behind upstream, but reaches the same size.
+
 Source: pkg/controller/podautoscaler/horizontal.go
 """
 

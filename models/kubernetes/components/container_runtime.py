@@ -2,6 +2,9 @@
 
 Only the kubelet of the same machine uses it. The application containers of a pod are modelled as one: they start, exit
 and become ready together. Source: https://kubernetes.io/docs/concepts/architecture/cri/
+
+Left out: `kubectl delete --grace-period`, and preStop hooks that do more than sleep. A hook that a restart of the
+kubelet interrupts begins again. If only one crash is possible, ten minutes of running do not reset the back-off.
 """
 
 from __future__ import annotations

@@ -2,6 +2,9 @@
 
 The scheduler and the controller manager hold leases. Without an API server they cannot renew them, and exit after 10
 seconds. Source: staging/src/k8s.io/client-go/tools/leaderelection/leaderelection.go; kubeadm's static pods
+
+Left out: broken links between control-plane nodes, a failed load balancer, API servers with different caches, backups,
+and the time that etcd needs to elect a leader. With one node, a restarted process does not wait for its Lease.
 """
 
 from __future__ import annotations

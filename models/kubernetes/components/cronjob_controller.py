@@ -1,5 +1,7 @@
 """The CronJob controller: a Job for each scheduled time. A check contains only a few of these times.
 
+Left out: `timeZone`, more than 100 missed times, changes of the schedule or the template, and deletion by the user.
+
 Source: pkg/controller/cronjob/cronjob_controllerv2.go
 """
 

@@ -3,6 +3,8 @@
 Each sync that writes is one step with one write, and the next sync reads the result. The status is in
 deployment_status_controller.py.
 
+Left out: `ReplicaSetCreateError`, the adoption of ReplicaSets from manifests, and hash collisions.
+
 Source: pkg/controller/deployment (sync.go, rolling.go, recreate.go, progress.go)
 """
 

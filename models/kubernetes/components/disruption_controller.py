@@ -1,5 +1,7 @@
 """The disruption controller: how many pods a PodDisruptionBudget allows to be evicted now.
 
+Left out: the pods of custom controllers.
+
 Source: pkg/controller/disruption/disruption.go
 """
 

@@ -2,6 +2,8 @@
 
 An evicted pod really stays, as Failed, until somebody deletes it. No controller counts it, so here it is deleted at
 once. The manager acts only while it reaches the API server. Source: pkg/kubelet/eviction/eviction_manager.go
+
+Left out: disks, process ids and soft thresholds.
 """
 
 from __future__ import annotations

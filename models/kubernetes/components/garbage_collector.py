@@ -3,6 +3,9 @@
 Every dependent has one owner here, in its own namespace. An owner that is deleted in the foreground disappears last,
 after its dependents. With the policy Orphan, its dependents stay without an owner. Source:
 pkg/controller/garbagecollector/garbagecollector.go (attemptToDeleteItem)
+
+Left out: stale graphs, and the finalizers of others. Owners are compared by name, so a Deployment that is deleted and
+applied again takes over its old ReplicaSets.
 """
 
 from __future__ import annotations

@@ -2,6 +2,9 @@
 
 Each runs to completion, or is a sidecar, which continues to run. The next one waits until the startup probe of a
 sidecar has succeeded, or starts at once if it has none. Source: computeInitContainerActions; KEP-753
+
+Left out: the duration of init containers, their restarts in the `backoffLimit` of a Job, and differences between the
+sidecars of a pod. The ConfigMaps of all containers must exist before the first init container starts.
 """
 
 from __future__ import annotations

@@ -4,6 +4,10 @@ A finished pod is counted in three writes: it is recorded in status.uncountedTer
 and the counter increases. So nothing is counted twice, even if the controller stops in between. The status is in
 job_status_controller.py.
 
+Left out: `managedBy`, adoption by a manual selector, and changes to the completions of an Indexed Job or the template
+of a suspended one. A container may have any exit code that `podFailurePolicy` mentions, and a deleted pod may or may
+not have the condition DisruptionTarget. So a counterexample may use a combination that no cluster produces.
+
 Source: pkg/controller/job/job_controller.go
 """
 

@@ -4,6 +4,8 @@ StatefulSets and DaemonSets are in kubectl_sets.py, and the effect of one docume
 
 A command of the user is never fair, and has a budget. The steps in which kubectl carries it out are fair.
 
+Left out: `patch`, `edit`, server-side apply and timeouts.
+
 Source: staging/src/k8s.io/kubectl/pkg
 """
 

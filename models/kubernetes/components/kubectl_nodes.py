@@ -3,6 +3,8 @@
 The last two tell the cluster that nothing runs there any more, without any check. With `only_if_down` the user acts
 only while the machine is down. Source:
 https://kubernetes.io/docs/concepts/cluster-administration/node-shutdown/#non-graceful-node-shutdown
+
+A deleted Node comes back when its kubelet restarts, ready and without taints. Control-plane nodes cannot be deleted.
 """
 
 from __future__ import annotations

@@ -3,6 +3,9 @@
 The only member of a cluster starts a new, empty store. One of several members fails, because the others still know its
 votes, and somebody must replace it. Source: https://etcd.io/docs/v3.6/op-guide/runtime-configuration/,
 https://etcd.io/docs/v3.6/op-guide/recovery/, https://github.com/etcd-io/etcd/issues/10254
+
+Without their objects, kubelets stop the pods at once; real ones may run them for a while from their caches. With
+kubeadm, the first of several members would start a second, empty store, which the model leaves out.
 """
 
 from __future__ import annotations

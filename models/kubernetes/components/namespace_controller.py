@@ -1,5 +1,7 @@
 """The namespace controller: it deletes everything in a deleted namespace, and then the namespace itself.
 
+Left out: the creation of a namespace, which exists from the beginning; custom objects, and the finalizers of others.
+
 Source: pkg/controller/namespace/deletion/namespaced_resources_deleter.go
 """
 

@@ -1,5 +1,8 @@
 """The node lifecycle controller: silent nodes become Unknown and get taints that evict their pods.
 
+Left out: node pressure, which may affect `no-mass-eviction-after-outage`. A lost node never fills up, so pods that
+tolerate its taints may be scheduled there again and again.
+
 Source: pkg/controller/nodelifecycle/node_lifecycle_controller.go
 """
 

@@ -2,6 +2,8 @@
 
 Upstream it runs every 20 seconds, here at once. The two writes for a pod are one step, unless a finalizer holds the
 object. Source: pkg/controller/podgc/gc_controller.go
+
+Left out: the limit of 12,500 finished pods.
 """
 
 from __future__ import annotations

@@ -3,6 +3,9 @@
 Upstream deletes the victims and nominates the node within one scheduling cycle. Here each write is its own step: first
 the nomination, which keeps the space from pods that are not more important, then one victim after the other.
 Source: pkg/scheduler/framework/preemption/preemption.go (Preempt, prepareCandidate), pkg/scheduler/schedule_one.go
+
+Left out: the condition DisruptionTarget, and start times: of equally important pods, the first by name is spared first.
+A nomination is not cleared when a more important pod takes its place.
 """
 
 from __future__ import annotations

@@ -3,6 +3,10 @@
 A probe with the same result as before changes nothing and is no step; its timer runs only while a relevant result is
 awaited. The fault fail-probe silences an application; after a restart it answers again. Source:
 pkg/kubelet/prober/{worker,prober_manager}.go
+
+An application stops answering right after a probe, so a failure is noticed as late as possible. A probe on a closed
+port kills only under `restartPolicy: Always`. Left out: a probe's own `terminationGracePeriodSeconds`. With a port name
+that the pod lacks, a readiness probe never succeeds, and a liveness probe never fails.
 """
 
 from __future__ import annotations

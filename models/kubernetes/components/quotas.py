@@ -2,6 +2,9 @@
 
 The status contains the usage. Admission adds accepted objects with a compare-and-swap in the same request; the quota
 controller subtracts deleted ones. Source: plugin/pkg/admission/resourcequota, pkg/controller/resourcequota
+
+Left out: scopes, resources other than counts, requests and limits, updates that request more, and upstream's delay of
+up to 17 minutes before it retries a refused pod. The pods of a lost node count for up to 12 minutes after deletion.
 """
 
 from __future__ import annotations

@@ -2,6 +2,8 @@
 
 With caches that contain every earlier write, expectations change nothing and are not modelled. Source:
 pkg/controller/replicaset/replica_set.go
+
+Left out: adoption by labels, creation in batches, and `pod-deletion-cost`, which may affect `rollout-keeps-its-floor`.
 """
 
 from __future__ import annotations

@@ -1,5 +1,8 @@
 """kube-scheduler: it binds every pod to any feasible node, or to one with the highest score if the scope says so.
 
+Left out: queues and back-off, volume limits per node, the removal of scheduling gates, and other schedulers. Scores
+assume the default profile, and that every node has every image.
+
 Source: pkg/scheduler/schedule_one.go; the filters and the scores are in decisions/scheduling.
 """
 

@@ -1,5 +1,7 @@
 """The volume controllers: one creates volumes that need not wait for a pod, one detaches disks from lost nodes.
 
+Left out: the deletion of claims, the sizes of created volumes, volume limits per node, and data.
+
 Source: pkg/controller/volume/persistentvolume/pv_controller.go and
 pkg/controller/volume/attachdetach/reconciler/reconciler.go
 """

@@ -2,6 +2,9 @@
 
 The API server calls a webhook through its Service, like any process on its node. A webhook that answers accepts
 everything here. Source: staging/src/k8s.io/apiserver/pkg/admission/plugin/webhook/{validating,mutating}/dispatcher.go
+
+Only the creation of pods and workloads and the deletion of pods call a webhook. Left out: `matchConditions` and slow
+answers. A webhook outside the cluster always answers, and one whose Service or port is missing never does.
 """
 
 from __future__ import annotations

@@ -48,7 +48,7 @@ ALWAYS = (
     "images can be pulled; a probe fails only through the fault fail-probe, or where nothing listens on its port",
     "add-ons such as DNS, CNI and metrics run, and need no CPU or memory",
 )
-"""The assumptions of every verdict about a cluster. docs/explanation/what-a-proof-covers.md says which properties each affects."""
+"""The assumptions of every verdict about a cluster. docs/explanation/what-a-proof-covers.md says what each can hide."""
 
 HIGHEST_SCORE = (
     "the scheduler chooses a node with the highest score (default profile, images on every node, nodes of {size} "
