@@ -204,7 +204,7 @@ def test_each_law_has_a_planted_defect() -> None:
 
 def test_the_manual_names_the_laws(checkout: Checkout) -> None:
     """The manual lists exactly the laws."""
-    manual = (checkout.root / "docs" / "kubernetes-model.md").read_text(encoding="utf-8")
+    manual = (checkout.root / "docs/explanation/what-a-proof-covers.md").read_text(encoding="utf-8")
     section = manual.partition("## Laws\n")[2].partition("\n## ")[0]
 
-    assert set(re.findall(r"^- `(.+)`$", section, re.MULTILINE)) == LAWS
+    assert set(re.findall(r"`([a-z-]+)`", section)) == LAWS

@@ -11,7 +11,7 @@ from support.harness.checkout import Checkout
 
 DECISIONS = "clusterproof.models.kubernetes.decisions."
 ONLY_TESTS_REACH: set[str] = set()
-"""Definitions that the model does not call. docs/explanation/what-a-proof-covers.md has to name each of them."""
+"""Definitions that the model does not call. The docstring of its component has to name each of them."""
 
 
 def defined_names(statement: ast.stmt) -> list[str]:

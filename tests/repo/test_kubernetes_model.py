@@ -1,6 +1,8 @@
-"""docs/explanation/what-a-proof-covers.md names every component, and the assumptions that every check prints."""
+"""The manual lists the assumptions that every check prints, and the components name their sources."""
 
 from __future__ import annotations
+
+import sys
 
 from support.harness.checkout import Checkout
 
@@ -12,32 +14,21 @@ BEGIN, END = "<!-- assumptions -->\n", "<!-- /assumptions -->"
 
 def page(checkout: Checkout) -> str:
     """Return the page."""
-    return (checkout.root / "docs" / "kubernetes-model.md").read_text(encoding="utf-8")
+    return (checkout.root / "docs/explanation/what-a-proof-covers.md").read_text(encoding="utf-8")
 
 
 def test_the_assumptions_are_those_that_are_printed(checkout: Checkout) -> None:
-    """The table has exactly the assumptions that every check prints, with the properties that each could affect."""
+    """The table has exactly the assumptions that every check prints, with what each can hide."""
     table = page(checkout).partition(BEGIN)[2].partition(END)[0]
     rows = [line.strip("| ").split(" | ") for line in table.strip().splitlines()[2:]]
 
     assert tuple(says for says, _ in rows) == ALWAYS
 
 
-def test_no_component_is_left_out(checkout: Checkout) -> None:
-    """The page names every file whose actions are part of the model."""
-    files = {
-        f"{action.function.__module__.rpartition('.')[2]}.py"
-        for component in COMPONENTS
-        for action in component.actions
-    }
+def test_every_component_names_its_source() -> None:
+    """The docstring of each file with actions names its source, unless Kubernetes has no such component."""
+    modules = {action.function.__module__ for component in COMPONENTS for action in component.actions}
 
-    assert [name for name in sorted(files) if name not in page(checkout)] == []
+    without = {name.rpartition(".")[2] for name in modules if "Source" not in (sys.modules[name].__doc__ or "")}
 
-
-def test_every_row_of_components_is_complete(checkout: Checkout) -> None:
-    """Each row about components names its files, the upstream source, what is modelled, and what is left out."""
-    components = page(checkout).partition("\n## Components\n")[2].partition("\n## ")[0]
-    rows = [line.strip("| ").split(" | ") for line in components.splitlines() if "upstream: " in line and "|" in line]
-
-    assert len(rows) > 15
-    assert [row for row in rows if len(row) != 4 or not all(row) or not row[1].startswith("`")] == []
+    assert without == {"application", "faults", "needs"}
