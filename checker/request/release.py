@@ -2,6 +2,7 @@
 
 Traces and pinned tests keep only a request, the number of a placement and the names of steps. So they need the cluster
 that their release built. A change to that cluster asks for `request.release`, and needs no switch of its own.
+docs/adr/releases.md says when a change needs a new member.
 """
 
 from __future__ import annotations
