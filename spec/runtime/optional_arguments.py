@@ -14,7 +14,7 @@ from functools import lru_cache
 from types import CodeType, FrameType
 from typing import Any
 
-from clusterproof import containers
+import clusterproof.containers  # `from clusterproof import` would load the language, which imports this module
 from clusterproof.containers import Map
 from clusterproof.runtime.inlined_lines import file_and_line
 from clusterproof.runtime.records import alternatives, hints_of_fields, is_named_tuple, types_in
@@ -24,7 +24,7 @@ _FUNCTIONS = (ast.FunctionDef, ast.AsyncFunctionDef, ast.Lambda)
 _NEVER_NONE = (ast.List, ast.Set, ast.Tuple, ast.Dict, ast.ListComp, ast.SetComp, ast.DictComp, ast.BinOp)
 _COLLECTIONS = {
     name
-    for module in (builtins, abc, containers)
+    for module in (builtins, abc, clusterproof.containers)
     for name, each in vars(module).items()
     if isinstance(each, type) and issubclass(each, abc.Collection)
 }
