@@ -11,6 +11,7 @@ from typing import Any, Concatenate, Generic, Literal, ParamSpec, TypeVar, overl
 from attrs import field
 
 from clusterproof.data_classes import define, frozen
+from clusterproof.docstrings import show_docstrings
 from clusterproof.errors import DroppedClaimError, SpecError
 from clusterproof.runtime.ordered_sets import ordered
 from clusterproof.runtime.recorder import current_recorder
@@ -50,7 +51,7 @@ class Claim:
 
 
 Claims = Iterator[Claim]
-"""The return type of a property function."""
+"""The return type of a property function. Yield each claim by itself, and those of a helper with `yield from`."""
 
 
 def claim(holds: bool, says: str, /, *about: object) -> Claim:
@@ -112,7 +113,11 @@ class Whenever:
 
 @frozen(kw_only=True, cache_hash=True)
 class StepInfo:
-    """The action that took a step. A `@step` property gets it in a parameter of this type."""
+    """The action that took a step. A `@step` property gets it in a parameter of this type.
+
+    It has the fields `component`, `action`, `arguments` and `fault`. The first two are names, so write
+    `by.action == work.name`.
+    """
 
     component: str
     """The name of the component; "clock" if time passes."""
@@ -333,13 +338,18 @@ Like all liveness properties, it usually needs fairness: see `weak`.
 always_eventually = _StateDecorator("always_eventually")
 """Declare that the claims become true again and again. In TLA+: `[]<>P`.
 
+For something that happens only once, use `leads_to`, or a field that remembers it.
 Like all liveness properties, it usually needs fairness: see `weak`.
 """
 
 reachable = _StateDecorator("reachable")
 """Declare that each claim is true in some reachable state.
 
-If every state yields the same claims, without `if` and with constant texts, the search can stop early.
+Each claim has to be reached, for each id; if one of them is enough, write `claim(any(...), ...)`. If every state yields
+the same claims, without `if` and with constant texts, the search can stop early.
+
+The verdict is UNDETERMINED if the property makes no claim about one of its ids, or if a goal is not met within the
+system's constraint and there are states beyond it.
 """
 
 again_and_again = _ResponseDecorator("again_and_again")
@@ -357,3 +367,6 @@ leads_to = _ResponseDecorator("leads_to")
 
 Like all liveness properties, it usually needs fairness: see `weak`.
 """
+
+show_docstrings(globals(), "Claims", "always", "step", "reachable")
+show_docstrings(globals(), "eventually_always", "always_eventually", "again_and_again", "leads_to")

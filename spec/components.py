@@ -13,6 +13,7 @@ from attrs import Factory, field
 
 from clusterproof.data_classes import define
 from clusterproof.declared_action import accepts
+from clusterproof.docstrings import show_docstrings
 from clusterproof.errors import SpecError
 from clusterproof.fairness import Fairness
 from clusterproof.runtime.action_outcomes import outcomes_of
@@ -33,6 +34,8 @@ class _Unbounded(enum.Enum):
 
 unbounded = _Unbounded.UNBOUNDED
 """A budget without a limit, as in `System(budgets={crash: unbounded})`: the fault may repeat forever."""
+
+show_docstrings(globals(), "unbounded")
 
 Budget = int | _Unbounded
 
@@ -89,7 +92,7 @@ class Action(_Named, Generic[P]):
     for the one pod in the argument p.
     """
     recomputes: bool | tuple[str, ...] = False
-    """The fields that the action derives from other fields; True means all of `writes`. See docs/reference/language.md."""
+    """The fields that the action derives from other fields; True means all of `writes`. See `Component.action`."""
     last: bool = False
     """Whether the step waits until no other urgent step is possible."""
     weight: float = 1
@@ -188,23 +191,28 @@ class Component(_Named):
         @kubelet.action
         def start(s: Cluster, n: NodeId, p: PodId) -> None: ...
 
-    Pass it to `System(components=[...])`.
+    Pass it to `System(components=[...])`. A check warns of a component that its file never uses; if other files use
+    it, list it in `__all__`.
+
+    Args:
+        name: the name in traces. It must be unique within a system.
+        each: an id type. There is then one such component (a lane) for each id, and its actions take the id as their
+            first parameter after the state.
+        runs_when: a function of the state, which may also take the id of `each`. No action is possible while it is
+            False.
+        fair: the default of `fair` for its actions. An action that must not be fair needs another component.
+        urgent: the default of `urgent` for its actions; True unless it is given.
+        within_seconds: the default of `within_seconds` for its actions.
+        writes: the default of `writes` for its actions and faults.
     """
 
     name: str
-    """The name in traces. It must be unique within a system."""
     each: Any = field(default=None, kw_only=True)
-    """An id type. There is then one such component (a lane) for each id, and its actions take the id first."""
     runs_when: Callable[..., bool] | None = field(default=None, kw_only=True)
-    """A function of the state, which may also take the id of `each`. No action is possible while it is False."""
     fair: Fairness | None = field(default=None, kw_only=True)
-    """The default of `fair` for its actions."""
     urgent: bool | None = field(default=None, kw_only=True)
-    """The default of `urgent` for its actions; True unless it is given."""
     within_seconds: int | None = field(default=None, kw_only=True)
-    """The default of `within_seconds` for its actions."""
     writes: Iterable[str] | None = field(default=None, kw_only=True)
-    """The default of `writes` for its actions and faults."""
     ids: tuple[Any, ...] | None = field(default=None, init=False)
     """The ids of the lanes of a process. Other components have a lane for every id of the type `each`."""
     actions: list[Action[Any]] = field(default=Factory(list), init=False)
@@ -255,19 +263,25 @@ class Component(_Named):
                 del s.jobs[j]
 
         Each combination of the parameters after the state is a step of its own. A parameter takes the ids of its type
-        in the state, the members of an Enum or Literal, both bools, or the values in `System(domains=...)`. The
-        function may return a result if its annotation says so.
+        in the state, the members of an Enum or Literal, both bools, or the values in `System(domains=...)`. If a
+        collection omits a member, an action that uses it there is disabled, and a property makes no further claim;
+        writing it gives a warning. The function may return a result if its annotation says so.
 
         Args:
             fair: `weak` or `strong`. Without fairness, the step need never happen.
             urgent: whether the clock waits while the step is enabled. By default it does. Giving it drops the
                 `within_seconds` of the component.
             within_seconds: lets time pass while the step is enabled, but at most this much.
-            writes: the only fields that the action may assign, such as `("jobs.color",)` or `("jobs[j]",)`.
-            recomputes: the fields of `writes` that it only derives from other fields, or True for all. This enables
-                partial-order reduction.
-            last: whether the step waits until no other urgent step is enabled.
-            weight: the relative frequency of the step in random runs.
+            writes: the only fields that the action may assign, such as `("jobs.color",)`. With a parameter `j`,
+                `"jobs[j].color"` allows only that job.
+            recomputes: the fields of `writes` that it only derives from other fields, or True for all. A proof then
+                runs the action last, instead of in every order, and a counterexample may not be the shortest. The
+                action needs no guard, and must assign these fields without reading them; one that it reads is written
+                in all orders, so a wrong `recomputes` only costs time. See also `require_change`, `Table.recompute`,
+                and `Latch` for a flag that is True from the beginning.
+            last: whether the step waits until no other urgent step is enabled. Use it for what nobody can notice
+                before time passes, such as starting a private timer.
+            weight: the relative frequency of the step in random runs: 10 is ten times as likely. `check` ignores it.
         """
         _refuse_unknown_fairness(f"{self.name}.action", fair)
 

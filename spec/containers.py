@@ -41,7 +41,7 @@ class Map(Countable[K], Mapping[K, V]):
         printed: Map[Person, int] = Map({ANN: 0, BOB: 0})
 
     An action assigns to entries as in a dict, but cannot add or delete ids; use a `Table` for that. Outside an action,
-    a Map is immutable.
+    a Map is immutable. It iterates in the order of its ids, and may change during the loop, as may a Table or SetOf.
     """
 
     __slots__ = ("_entries",)
@@ -88,7 +88,8 @@ class Table(Map[K, V]):
         jobs: Table[JobId, Job] = Table((JobId("j1"), JobId("j2")))
 
     An action creates an object with `add` or `table[id] = value`, and deletes it with `del`. Iteration, `in` and `len`
-    see only existing objects. `add` reuses an id once nothing in the state refers to it.
+    see only existing objects. `add` reuses an id once nothing in the state refers to it. Deleting a missing object
+    changes nothing.
 
     Args:
         ids: the pool.
@@ -121,6 +122,9 @@ class Table(Map[K, V]):
 
     def add(self, value: V, *, among: Iterable[K] | None = None) -> K:  # noqa: ARG002  (values refuse)
         """Create an object with the first free id of the pool, and return the id. Works only in an action.
+
+        An id is free if no value of its type in the state holds it, also inside a tuple, a frozenset or a message.
+        Classes without `@state` are not searched. Give ids a `NewType`, so that a counter is not taken for one.
 
         If no id is free, the check proves nothing: its verdicts are UNDETERMINED and name the pool.
 
@@ -157,6 +161,9 @@ class SetOf(SetAlgebra[K], SetMethods[K], Countable[K], AbstractSet[K]):
 
     It can be compared and combined with Python's sets; `&`, `|`, `-` and `^` return a frozenset. An action changes it
     with the methods of a `set` and operators such as `|=`, or assigns any set of its ids.
+
+    A comprehension such as `choose(m for m in s.sent if m.to == who)` is fast if the variables in its condition are
+    immutable.
 
     Args:
         universe: every id that may be a member. This is also the order of iteration.

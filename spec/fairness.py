@@ -7,6 +7,7 @@ from typing import Any
 
 from clusterproof.data_classes import frozen
 from clusterproof.declared_action import DeclaredAction, DeclaredComponent
+from clusterproof.docstrings import show_docstrings
 from clusterproof.errors import SpecError
 
 
@@ -42,7 +43,8 @@ weak = Fairness.WEAK
 """Weak fairness: an action that stays enabled is taken eventually. In TLA+: `WF(A)`.
 
 Write `@component.action(fair=weak)` for one action, which is then fair for each combination of its parameters.
-`System(fair=[weak(a, b)])` promises only that one of several actions is taken.
+`System(fair=[weak(a, b)])` promises only that one of several actions is taken, so a run that only ever takes `b` keeps
+it. `weak(a, b, each=Node)` promises that for each node, and a component stands for all its actions.
 """
 
 strong = Fairness.STRONG
@@ -51,6 +53,8 @@ strong = Fairness.STRONG
 Write `@component.action(fair=strong)` for one action, which is then fair for each combination of its parameters.
 `System(fair=[strong(a, b)])` promises only that one of several actions is taken.
 """
+
+show_docstrings(globals(), "weak", "strong")
 
 
 @frozen

@@ -1,4 +1,23 @@
-"""The names of the language; `clusterproof` exports them."""
+"""The names of the language; `clusterproof` exports them.
+
+docs/reference/language.md compares them with TLA+. These are their counterparts in Quint and Stateright:
+
+    here                        Quint                           Stateright
+    a field of a @state class   var x: int                      a field of State
+    an argument of a function   const N: int                    a field of the model
+    System(initial)             action init                     init_states
+    the actions                 any { A, B }                    actions, next_state
+    require(P)                  all { P, ... }                  return None
+    a parameter n: Node         nondet n = Node.oneOf()         an action for each n
+    choose(s.msgs)              nondet m = msgs.oneOf()         Actor::on_msg
+    s.f[a] = e                  f.set(a, e)                     f.insert(a, e)
+    a message of a @state class a record or a sum type          an enum
+    @always                     always(P)                       Property::always
+    @reachable                                                  Property::sometimes
+    @eventually_always          eventually(P), if P stays true  Property::eventually, if P stays true
+    constraint=P                                                within_boundary
+    symmetric=[Node]                                            symmetry()
+"""
 
 from clusterproof.action_functions import choose, cover, require, require_change
 from clusterproof.claims import (

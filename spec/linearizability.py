@@ -19,6 +19,7 @@ from typing import Any, TypeVar
 
 from clusterproof.claims import Claim, claim
 from clusterproof.data_classes import frozen
+from clusterproof.docstrings import show_docstrings
 from clusterproof.errors import SpecError
 
 C = TypeVar("C")
@@ -33,18 +34,21 @@ A call is (client, operation, argument), and an answer (client, "answer", result
 so are consecutive answers. Their order makes no difference, so this saves states.
 """
 
+show_docstrings(globals(), "History")
+
 Semantics = Callable[[Any, str, Any], tuple[Any, Any]]
 """A function from (value, operation, argument) to (next value, result)."""
 
 
 @frozen
 class Specified:
-    """The sequential specification of an object, such as `register()` or `queue()`."""
+    """The sequential specification of an object, such as `register()` or `queue()`.
+
+    `first` is the initial value, and `does` a function from (value, operation, argument) to (next value, result).
+    """
 
     first: Hashable
-    """The initial value."""
     does: Semantics
-    """A function from (value, operation, argument) to (next value, result)."""
 
 
 def register(first: Any = None) -> Specified:
@@ -170,7 +174,7 @@ def linearizable(history: History[Any, Any], specified: Specified) -> Claim:
     """Return the claim that a history is linearizable, for a property to yield.
 
     If it is false, the report lists the operations: `2-5 ann: write(1) -> ok` was called at moment 2 and answered at
-    moment 5.
+    moment 5. Calls overlap if these intervals do.
     """
     holds = is_linearizable(history, specified)
     return claim(holds, "the history is linearizable", *([] if holds else map(str, _operations(history))))

@@ -26,6 +26,7 @@ from typing import Any, Literal, NamedTuple, TypeVar, get_args, get_origin
 
 from clusterproof.action_functions import choose, require
 from clusterproof.components import Action, Component
+from clusterproof.docstrings import show_docstrings
 from clusterproof.errors import SpecError
 from clusterproof.initial_states import InitialRun
 from clusterproof.interpreter import INTERPRETER
@@ -40,6 +41,8 @@ Bag = frozenset[tuple[M, int]]
 
 Fifo = frozenset[tuple[M, ...]]
 """The type of a field for `Network(field, "fifo")`. It holds a queue for each pair of sender and receiver."""
+
+show_docstrings(globals(), "Bag", "Fifo")
 
 Kind = Literal["bag", "set", "fifo"]
 Verb = Literal["send", "receive", "lose", "duplicate", "reorder"]
@@ -149,6 +152,9 @@ class Network(Component):
 
     def waiting(self, s: Any, *types: type) -> tuple[Any, ...]:
         """Return the messages in flight, each as often as it is on the way. Read this, and not the field.
+
+        The field holds pairs or queues, so counting it or looking for a message in it gives the proofs a caveat.
+        `not s.sent` is fine.
 
         Args:
             s: the state.

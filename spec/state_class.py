@@ -52,6 +52,11 @@ def state(cls: type[T]) -> type[T]:
 
     A field holds an immutable value (a number, str, Enum, tuple, frozenset or None), another state class, a `Map`,
     `Table` or `SetOf`, a `Timer`, or a `Serial`.
+
+    In an action, a record of the state is a view, whose class is a subclass. So write `isinstance(s.jobs[j], Job)`;
+    comparing its `type(...)` with `Job` is an error. Objects of different state classes are never equal.
+
+    A message holds only values, such as `frozenset(s.present)`. A record of the state that it is given is copied.
     """
     for base in cls.__mro__:
         for name, member in vars(base).items():

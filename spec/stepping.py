@@ -51,7 +51,10 @@ class Call:
 
 @frozen(kw_only=True, eq=False)
 class Step(Generic[S]):
-    """One outcome of a call, or a jump of the clock, as `Machine.steps` and `Machine.take` return it."""
+    """One outcome of a call, or a jump of the clock, as `Machine.steps` and `Machine.take` return it.
+
+    It has `action`, `args`, `choices` and `result`, and the states `before` and `after`.
+    """
 
     call: Call
     before: State[S] = field(repr=False)
@@ -95,6 +98,8 @@ class Machine(Generic[S]):
         machine = Machine(system)
         for step in machine.steps(machine.initial[0]):
             print(step, step.after.value)
+
+    `initial` has the first states. A state can be hashed, and its `value` is an object of your state class.
 
     Args:
         system: the system.

@@ -26,16 +26,19 @@ Deadlock = Literal["allowed", "forbidden"]
 
 @frozen(kw_only=True)
 class Bounds:
-    """The limits at which a search stops; None means no limit. A search that stops early can only refute."""
+    """The limits at which a search stops; None means no limit. A search that stops early can only refute.
+
+    Args:
+        states: the number of distinct states.
+        seconds: the wall-clock time.
+        depth: the number of steps from an initial state.
+        memory_bytes: the memory of the whole process.
+    """
 
     states: int | None = None
-    """The number of distinct states."""
     seconds: float | None = None
-    """The wall-clock time."""
     depth: int | None = None
-    """The number of steps from an initial state."""
     memory_bytes: int | None = None
-    """The memory of the whole process."""
 
 
 @frozen
@@ -186,32 +189,52 @@ class System(Generic[S]):
         System(Office(), components=[people, printer], properties=[jobs_are_printed], budgets={jam: 1})
 
     `attrs.evolve(system, ...)` makes a variant. Raises SpecError for arguments that cannot be meant.
+    The arguments that are not listed here are internal.
+
+    Args:
+        initial: the initial state, a list or generator of them, or a function without parameters that returns one.
+            That function may use `choose`, `require` and `network.send`. To check an inductive invariant, give all
+            states in which it holds.
+        components: the components, processes and networks that act.
+        properties: what must hold.
+        budgets: the number of times that an action may happen in a run, or `unbounded`. Every fault needs one, and 0
+            leaves it out.
+        domains: the values of each parameter type that is not an id of the state, an Enum, a Literal or bool.
+        timing: "timed" has a virtual clock that jumps. With "ticks", it stops at every second, however many states
+            that takes. With "untimed", a running timer may fire at any time while its cause lasts.
+        deadlock: with "forbidden", a state in which only faults can happen is a violation, unless all processes are
+            done.
+        bounds: the limits at which a search gives up. Nothing is PROVED then.
+        constraint: an `@always` property. The search checks a state that violates it, but takes no step from there, so
+            verdicts hold only within it. If every execution leaves it, liveness properties are UNDETERMINED.
+        fair: fairness for several actions together, such as `[weak(send, receive)]`.
+        symmetric: the id types whose ids are interchangeable, which saves states. Functions must not compare their
+            order.
+        alike: for each id type, groups of ids that may be interchangeable, such as `{Node: [(a, b, c)]}`. The search
+            finds out whether they are.
+        exchanged: in the same form, groups of ids whose permutations are left out of `initial`. A check adds up to
+            2,000 such states; if there are more, nothing is PROVED.
+        assumptions: lines that are printed with every verdict.
+        sliced: whether `--part` may divide the properties among machines, as it may in a system with `recomputes`.
+        stepwise: whether a check searches without faults first, then with each fault alone, and only then with all.
+        opaque: whether one field holds the whole state. `--engine auto` then uses the reference engine, because the
+            learned one gains nothing.
+        last_in_proofs: urgent actions that partial-order reduction may run last. No check tests this promise, which is
+            meant only for the Kubernetes model.
     """
 
     initial: S | Sequence[S] | Iterator[S] | Callable[[], S | Iterable[S]]
-    """The initial state, a list or generator of them, or a function that returns one and may `choose`."""
     components: Sequence[Component] = field(default=(), kw_only=True)
     properties: Sequence[Property[S]] = field(default=(), kw_only=True)
     budgets: Mapping[Action[...], Budget] = field(default=Factory(dict), kw_only=True)
-    """The number of times that an action may happen in a run, or `unbounded`. Every fault needs one; 0 excludes it."""
     domains: Mapping[Any, Iterable[Any]] = field(default=Factory(dict), converter=listed_domains, kw_only=True)
-    """The values of each parameter type that is not an id of the state, an Enum, a Literal or bool."""
     timing: Timing = field(default="timed", kw_only=True)
-    """"timed" has a virtual clock. With "untimed", a running timer may fire at any time while its cause lasts.
-
-    With "ticks", the clock stops at every second, however many states that takes.
-    """
     deadlock: Deadlock = field(default="allowed", kw_only=True)
-    """With "forbidden", a state in which only faults can happen is a violation, unless all processes are done."""
     bounds: Bounds = field(default=Factory(Bounds), kw_only=True)
     symmetric: Sequence[Any] = field(default=(), kw_only=True)
-    """The id types whose ids are interchangeable, for symmetry reduction. Functions must not compare their order."""
     alike: Mapping[Any, Sequence[Sequence[Any]]] = field(default=Factory(dict), kw_only=True)
-    """For each id type, groups of ids that may be interchangeable. The search finds out whether they are."""
     exchanged: Mapping[Any, Sequence[Sequence[Any]]] = field(default=Factory(dict), kw_only=True)
-    """Groups of ids whose permutations are left out of the initial states. A check adds them, or proves nothing."""
     assumptions: Sequence[str] = field(default=(), kw_only=True)
-    """Lines that are printed with every verdict."""
     late_assumptions: Callable[[], Sequence[str]] = field(default=_no_lines, kw_only=True)
     """Returns more such lines after the search, such as the places that its properties could not compare."""
     limits: Callable[[Property[Any], tuple[Any, ...]], Iterable[Limit]] = field(default=_no_limits, kw_only=True)
@@ -219,15 +242,11 @@ class System(Generic[S]):
     if_idle: Mapping[str, Limit] = field(default=Factory(dict), kw_only=True)
     """The limit that all proofs get if an action never happens, by its name as `component.action`."""
     sliced: bool = field(default=False, kw_only=True)
-    """Whether `--part` may divide the properties among machines."""
     symmetry: bool = field(default=True, kw_only=True)
     """Whether an engine may merge states that differ only in interchangeable ids."""
     fair: Sequence[Promise] = field(default=(), kw_only=True)
-    """Fairness for several actions together, such as `[weak(send, receive)]`."""
     constraint: Property[S] | None = field(default=None, kw_only=True)
-    """An @always property. The search stops at states that violate it, so verdicts hold only within it."""
     last_in_proofs: LastInProofs = field(default=Factory(LastInProofs), kw_only=True)
-    """Urgent actions that partial-order reduction may run last. No check tests this promise."""
     delayed: tuple[Action[...], ...] = field(default=(), kw_only=True)
     """Urgent actions for which the clock of a search does not wait. They keep their fairness; its own is weak."""
     termination: DeclareTermination | None = field(default=None, kw_only=True)
@@ -240,9 +259,7 @@ class System(Generic[S]):
     object_names: Mapping[str, str] = field(default=Factory(dict), kw_only=True)
     """Other names for objects in verdicts, by the names that follow from the state, such as "Deployment/web"."""
     opaque: bool = field(default=False, kw_only=True)
-    """Whether one field holds the whole state. The learned engine then gains nothing, so "auto" does not use it."""
     stepwise: bool = field(default=False, kw_only=True)
-    """Whether a check searches without faults first, then with each fault alone, and only then with all."""
     to_shrink: str = field(default="", kw_only=True)
     """What the user can write so that there are fewer states. A stepwise check says it if a bound ends the search."""
     reduction_switch: str = field(default="", kw_only=True)

@@ -6,6 +6,7 @@ from collections.abc import Callable
 from typing import Annotated, Any, Final, NoReturn
 
 from clusterproof.data_classes import frozen
+from clusterproof.docstrings import show_docstrings
 from clusterproof.errors import SpecError
 from clusterproof.interpreter import INTERPRETER
 from clusterproof.runtime.recorder import current_recorder, refuse_comparison
@@ -20,7 +21,13 @@ class Timer:
         s.expires = Timer()  # stop
 
     The clock jumps to the next instant at which a timer runs out, but not while an urgent step is enabled. In an
-    untimed check, a running timer may fire at any moment while its cause lasts.
+    untimed check, a running timer may fire at any moment while its cause lasts: it runs out by a weakly fair step.
+
+    A step that restarts a running timer, such as a heartbeat, needs `within_seconds`, which counts from each start of
+    the timer. It takes fewer states to start the timer only when something prevents the renewals.
+
+    Once a function reads the time left, as with `seconds` or `== Timer(3)`, the clock stops at every second. Such a
+    search has far more states, and no limit of its own on them.
     """
 
     seconds: int | None = None
@@ -128,13 +135,16 @@ Serial = Annotated[int, _SerialKind(held=False)]
 """The type of a number that only grows, such as a revision or a uid. Assign `fresh` to get the next one.
 
 The checker keeps only the order of these numbers, so the number of states stays finite. They can be compared with
-each other and with `fresh`, but not calculated with.
+each other and with `fresh`, but not calculated with. They cannot go into messages, and no effect may depend on their
+digits. The only plain number is the 0 of a new object, which is older than all others, even an earlier 0.
+
+Each order is a state. A step that changes only numbers, and not their order, is seen only by `@step` properties.
 """
 
 HeldSerial = Annotated[int | None, _SerialKind(held=True)]
 """The type of a serial number that is kept for a later comparison, such as a resourceVersion that a client has read.
 
-It may be None.
+It may be None. In the built-in models, compare it only with the field that it came from.
 """
 
 
@@ -147,8 +157,6 @@ Assigning False is an error, unless its object is created or deleted. Partial-or
 
 class _Fresh(int):
     """Larger than every number, and equal only to itself. It cannot be used in calculations."""
-
-    __slots__ = ()
 
     def __eq__(self, other: object) -> bool:
         return self is other
@@ -186,6 +194,8 @@ class _Fresh(int):
 
 fresh: Final[int] = _Fresh(-1)
 """The next serial number, larger than every number so far. All uses in one step are the same number."""
+
+show_docstrings(globals(), "Serial", "HeldSerial", "Latch", "fresh")
 
 
 def is_fresh(value: object) -> bool:

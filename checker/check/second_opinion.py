@@ -1,4 +1,9 @@
-"""Asks the kernel about the verdicts on a user's specification: see docs/adr/kernel.md."""
+"""Asks the kernel about the verdicts on a user's specification: see docs/adr/kernel.md.
+
+It replays each counterexample, repeats proofs of up to about 1,000 states, and samples larger ones. A violation that it
+finds between two timers is REFUTED. If it contradicts a verdict in another way, that verdict and all proofs are
+UNDETERMINED.
+"""
 
 from __future__ import annotations
 

@@ -55,16 +55,23 @@ def conforms(
 ) -> Reached:
     """Test code against a specification; print and return what was reached. Raises Mismatch, or DriverError.
 
+    It first makes every call in every state within the constraint, once for each action that leads there, shortest
+    runs first. Long random runs follow, also beyond the constraint; a failure is repeated, shortened, and kept in
+    Hypothesis' database. Faults are called only where they are possible, and no call is made that a budget or a full
+    Table would stop. The test keeps every state that explains the answers so far, up to 2,000.
+
     driver: a subclass of Driver, or a function that makes one.
     hidden: actions that the code takes by itself.
     skip: actions that do not happen, and "wait" if no time passes.
     may_refuse: actions that the code may refuse at any time, without a change.
     preconditions: actions that are called only where they are possible.
-    fresh_ids: types of ids that the code generates, each with "equality" or "order".
-    threads: also make this many calls at once.
+    fresh_ids: types of ids that the code generates, each with "equality" or "order". The code never uses one twice,
+        and the driver's methods receive the code's values.
+    threads: also make this many calls at once, up to 8. `async` methods overlap as tasks. Calls of one component
+        instance, such as `client[ann]`, never overlap.
     steps: the approximate number of calls.
-    seed: the seed of the random runs.
-    timeout: the seconds after which a call counts as hanging.
+    seed: the seed of the random runs. Equal seeds make equal calls, if the code answers equally and no calls overlap.
+    timeout: the seconds after which a call counts as hanging; None for a debugger. It needs the main thread on Unix.
     calls: make only these calls, as a failure lists them.
     """
     __tracebackhide__ = True

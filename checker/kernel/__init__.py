@@ -1,4 +1,4 @@
-"""A second implementation of the language, which follows docs/reference/language.md literally and checks the first.
+"""A second implementation of the language, which follows its docstrings and docs/reference/language.md literally.
 
 The engines, the audit and the replay all evaluate functions with `runtime`, so none of them notices a bug in it. The
 kernel is a second implementation, which is slow and simple. Read `objects`, `calls`, `steps`, `graph` and `verdicts`,

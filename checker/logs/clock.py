@@ -2,6 +2,7 @@
 
 Timers count whole seconds. By a real clock, a timer that starts within one second runs out somewhere within a later
 one. During that second it is *late*: it still shows one second, and runs out before the second ends.
+Whole seconds from a test's own clock count as exact; fractions, dates and Unix times come from a real clock.
 """
 
 from __future__ import annotations

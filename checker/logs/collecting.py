@@ -44,6 +44,7 @@ class EventLog(logging.Handler):
         """Fail the test unless the events so far are EXPLAINED.
 
         parse: turns a record into an event, or into None to skip it.
+        hidden, order, split_by, states, steps: as the options and bounds of `clusterproof validate`.
         """
         __tracebackhide__ = True
         options = Options(hidden=hidden, order=order, split_by=split_by, limits=Limits(states=states, steps=steps))

@@ -21,7 +21,15 @@ NOT_LOGGED: Final = _Missing.NOT_LOGGED
 
 @frozen(kw_only=True, eq=False)
 class Event:
-    """A call, or an observation of the state. Whatever it leaves out may have any value."""
+    """A call, or an observation of the state. Whatever it leaves out may have any value.
+
+    Its fields are the keys of a line in docs/guides/validate-logs.md, with its `line` number, and without `time`.
+    Without an action, it stands for any one step or none.
+
+    In `result` and `after`, a record may leave out fields to any depth. `__class__` names its class, and so do all
+    fields of one class of a union. A set is a list, an Enum its name or value, and a timer its seconds. An id that is
+    left out may be anything, and None says that a Table lacks it. Ids are compared literally.
+    """
 
     line: int
     """The line number, for messages and for the order by position."""

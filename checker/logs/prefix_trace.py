@@ -20,6 +20,7 @@ def trace_of(end: Node, system: System[Any]) -> tuple[Trace, Compiled]:
     """The steps that led to a node and changed something, as far back as the search kept them, and their system.
 
     The trace can be replayed only if a check of the system could take its steps, too. Otherwise its `run` is empty.
+    A long prefix keeps its last 1,000 to 2,000 lines.
     """
     steps: list[Step[Any]] = []
     node = end

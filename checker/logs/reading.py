@@ -1,4 +1,8 @@
-"""Turns the lines of a log into events. A mistake is a UsageError that names the line."""
+"""Turns the lines of a log into events. A mistake is a UsageError that names the line.
+
+In a line with only `start` or only `end`, `time` supplies the missing one. A call with a `start` counts as unanswered
+if it has no `end`, `ok`, `result` or `after`. Unknown keys are ignored, and the report names them.
+"""
 
 from __future__ import annotations
 

@@ -111,7 +111,7 @@ def plain_text(result: LogResult) -> str:
 
 
 def to_json(result: LogResult) -> dict[str, Any]:
-    """The result as data; docs/guides/validate-logs.md explains the keys."""
+    """The result as data; docs/reference/json.md explains the keys."""
     return {
         "answer": result.answer.name,
         "exit_code": result.answer.exit_code,

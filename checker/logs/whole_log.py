@@ -28,7 +28,15 @@ MAX_FAILURES = 5
 
 @frozen(kw_only=True)
 class Options:
-    """The options for reading and validating a log: see docs/guides/validate-logs.md."""
+    """The options for reading and validating a log: see docs/guides/validate-logs.md.
+
+    hidden: actions or faults that may happen any number of times without a line.
+    order: with "position", the lines happened in their order. With "time", calls that overlap may have happened in any
+        order, but those of one process that only touch keep theirs. With "process", only the lines of one process are
+        ordered, and times are ignored.
+    split_by: each value of this key or argument is a log of its own. Lines without it belong to all.
+    limits: the states multiply with missing arguments and results, overlapping calls and unanswered calls.
+    """
 
     hidden: Sequence[Action[Any] | str] = ()
     order: Order | None = None

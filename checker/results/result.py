@@ -37,7 +37,11 @@ PropertyKey = tuple[str, str]
 
 @frozen(kw_only=True)
 class PropertyResult(Displayed):
-    """The verdict on one property and object."""
+    """The verdict on one property and object.
+
+    `name` and `object_name` say which. `verdict` is None if the property was not checked, and `reason` explains any
+    answer but PROVED.
+    """
 
     name: str
     object_name: str = ""
@@ -196,7 +200,10 @@ class Exploration(SearchCounts):
 
 @frozen(kw_only=True)
 class CheckResult(Displayed):
-    """The complete result of a check. Counts are sums over the searches."""
+    """The complete result of a check. Counts are sums over the searches.
+
+    `properties` has a `PropertyResult` for each property and object, and `traces` has the counterexamples.
+    """
 
     engine: str
     timing: str

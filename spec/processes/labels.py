@@ -20,6 +20,7 @@ def label(
         await label("write")
 
     Options that are given replace those of the process for this step, so `fair=None` lets it stay here forever.
+    With `urgent=False` any time may pass before the step, and with `within_seconds=2` at most two seconds.
     """
     del fair, urgent, within_seconds  # `@process` reads them from the source
     message = f"label({name!r}) is outside a process.\n"

@@ -70,7 +70,10 @@ class Process(Component, Generic[S, *Me]):
         return cast("str", (records[me[0]] if me else records).at)
 
     def restart(self, state: S, /, *me: *Me, at: str = "") -> None:
-        """In a fault or an action: the process forgets its variables, and begins again or goes on at a label."""
+        """In a fault or an action: the process forgets its variables, and begins again or goes on at a label.
+
+        That label must need no variables. With `at="done"`, the process stops for good.
+        """
         records = self._records(state, me)
         if self._is_running():  # a step ends by storing its label and its variables, which would undo a restart
             message = f"{self.name}: a process cannot restart itself or its other ids.\n"
@@ -209,6 +212,24 @@ def process(
             seen: int = s.balance
             await label("write")
             s.balance = seen + 1
+
+    A variable that is used after a label needs a type, and a value on every way there. It holds a plain value, a
+    `@state` value, a `Timer` or a `HeldSerial`, and is reset after its last use. Before the first label, a process only
+    gives its variables fixed values, which may depend on `me`.
+
+    Labels may stand in `if`, `match`, `while` and `for`, but not in `try`, `with` or a plain `def`, which runs within
+    the step. A `for` with a label takes its items when it starts. Unless it loops over a `range`, declare its variable
+    in a line above it, as in `j: JobId`. A step that returns to its label and changes nothing is no step, so busy
+    waiting equals `require`, and a fair retry needs a second label to fail forever.
+
+    A procedure is an `async def` that is defined or imported above the process, and is neither recursive nor a method.
+    Its call and its return belong to the running step, and all calls share its labels in `at` and `steps`.
+
+    To get the state counts of PlusCal, reset its variables too, add labels for its `call` and `return`, and write its
+    `l: while (c)` as `while True:`, `await label("l")`, `if not c: break`.
+
+    The result has `at`, `restart`, `fault`, and `steps`, which maps each label to its action. The `outcomes` of such an
+    action takes a state of `system.initial_states`.
 
     Args:
         function: the `async def`, if there are no options.
