@@ -1,4 +1,8 @@
-"""Pauses a search that grows large for a few random runs, so that a flaw which most runs show is found at once."""
+"""Pauses a search that grows large for a few random runs, so that a flaw which most runs show is found at once.
+
+The runs are the same each time. Their counterexamples are shortened, but may not be the shortest. A named engine,
+checkpoints and a bound on the depth turn them off.
+"""
 
 from __future__ import annotations
 

@@ -1,4 +1,7 @@
-"""Divides a check: by properties, or into parts for several machines."""
+"""Divides a check: by properties, or into parts for several machines.
+
+The files of a part, and its verdict on a node, cover only its own workloads. A part with nothing to check passes.
+"""
 
 from __future__ import annotations
 

@@ -1,4 +1,10 @@
-"""`check --from`: searches only the groups whose model has changed, and finds out which of their findings are old."""
+"""`check --from`: searches only the groups whose model has changed, and finds out which of their findings are old.
+
+A group has changed if any input of its check has, such as its nodes or a webhook that guards it. A new image, argument
+or variable counts only if something follows from it. But `prove` checks the rollout of each new pod template, even if
+the user names only other events. If the search of the earlier version is cut short, a finding may be old or new, and
+the exit code is 3. Removing the last workload passes; if neither version has one, the exit code is 2.
+"""
 
 from __future__ import annotations
 

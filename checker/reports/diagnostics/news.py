@@ -1,4 +1,9 @@
-"""What one command has found out about a change, and the file in which `--news` passes it on."""
+"""What one command has found out about a change, and the file in which `--news` passes it on.
+
+News are new errors, warnings and questions, missing answers, and changes of parts that were not read. Old and accepted
+findings, new images, caveats and `simulated` cells are not. Neither is a file under `exclude`, unless the same change
+both edits and excludes it.
+"""
 
 from __future__ import annotations
 

@@ -1,4 +1,8 @@
-"""The first screen for a cluster: the answer, the errors and warnings, the table, and what the answer rests on."""
+"""The first screen for a cluster: the answer, the errors and warnings, the table, and what the answer rests on.
+
+It shows up to eight errors, and the steps only for an outage, an unknown cause or the user's own code. `-v` adds every
+error, step, row and assumption, the notes, the ignored settings and the counts of states.
+"""
 
 from __future__ import annotations
 

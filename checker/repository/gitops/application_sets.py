@@ -1,5 +1,8 @@
 """The Applications of an ApplicationSet whose generators need only the repository.
 
+These are `list`, `git`, `matrix` and `clusters`, which gives one cluster. The functions of `goTemplate` and
+`templatePatch` need helm.
+
 Source: https://argo-cd.readthedocs.io/en/stable/operator-manual/applicationset/Generators/
 """
 

@@ -1,5 +1,9 @@
 """The fields that Argo CD leaves as they are in the cluster when it syncs an Application.
 
+An entry of `ignoreDifferences` prevents `refused-update` and `reset-replicas` only with
+`RespectIgnoreDifferences=true`. Filters in jq are not evaluated, so a refused update that one may cover only warns. The
+manager `kube-controller-manager` stands for the replicas.
+
 Sources: https://argo-cd.readthedocs.io/en/stable/user-guide/diffing/,
 https://argo-cd.readthedocs.io/en/stable/user-guide/sync-options/#respect-ignore-differences-configs
 """

@@ -1,4 +1,8 @@
-"""Guesses what a folder deploys: finds its units, chooses those of one environment, and renders them."""
+"""Guesses what a folder deploys: finds its units, chooses those of one environment, and renders them.
+
+If Flux, Argo CD or a script deploys some units, the findings of the others come last and are marked as a guess, but
+still fail the run. Hidden folders are not searched, apart from `.helm`, `.k8s`, `.deploy` and the like.
+"""
 
 from __future__ import annotations
 

@@ -1,4 +1,8 @@
-"""Renders a release of a chart with the user's helm."""
+"""Renders a release of a chart with the user's helm.
+
+A dependency with `file://` needs no `helm dependency build`. The version of Kubernetes is that of the setting, or of
+`--nodes`, `--cluster` or `--live`, or else the model's default: Nodes among the manifests are read too late for it.
+"""
 
 from __future__ import annotations
 

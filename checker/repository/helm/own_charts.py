@@ -1,6 +1,9 @@
 """Finds the chart in the repository of which a HelmRelease or an Application installs a published copy.
 
 Nothing says that the two are the same. So the name and the version have to fit, and every report names the assumption.
+
+A placeholder such as 0.0.0 fits any version. If no chart fits, the release stays unread, and a guess leaves out the
+local chart too, because its defaults are not what is deployed.
 """
 
 from __future__ import annotations

@@ -1,5 +1,7 @@
 """Decides whether Helm may validate a chart's values. It loads each file or URL that a schema refers to.
 
+So the values of a chart with such a schema are not validated. Switching that off needs Helm 3.16.
+
 Source: https://helm.sh/docs/topics/charts/#schema-files
 """
 

@@ -1,4 +1,10 @@
-"""The kinds of facts that each command honours. Any other fact limits the command's answer about its object."""
+"""The kinds of facts that each command honours. Any other fact limits the command's answer about its object.
+
+In a check, a declared leader or quorum usually makes the availability of its Services UNDETERMINED. So does a
+ScaledObject that allows fewer pods than `replicas`, also for drains, unless events try its sizes. These give `PROVED,
+but`: another autoscaler whose sizes are not tried, a guessed quorum, a probe only on a sidecar, a hook, a dependency
+that the check does not follow, and a webhook or a policy on a request that recovery needs.
+"""
 
 import math
 from collections.abc import Collection, Iterable, Iterator, Mapping

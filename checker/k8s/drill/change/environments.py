@@ -2,6 +2,9 @@
 
 Both versions of every environment are read, which is cheap where their inputs are equal. An environment is touched if
 it reads a changed file, or if its objects differ. So none is missed if a source reads more than is known.
+
+With `--environment`, `--nodes`, `--cluster`, `--values`, `--run-commands`, `--baseline` or a dump, only one is
+compared. `--explain` and `--write-fixes` cover the default environment, `--html` the worst one, and `--json` all.
 """
 
 from collections.abc import Collection, Iterator, Mapping, Sequence

@@ -1,6 +1,10 @@
 """Plays the update from the running pods to those of a fix, as the event `change`. All commands try their fixes so.
 
 A new installation cannot show that an old pod repels its successor, or holds the quota, port or disk that it needs.
+
+If the update needs a higher quota, or has to stop an old pod first, the fix gets that change too. If it hangs all the
+same, a check says `no fix`, and a drill shows none, or asks a question if a volume cannot follow its pod. If old pods
+stay, as with `OnDelete`, a partition or a pause, a check proves the fix only for a new installation.
 """
 
 from __future__ import annotations

@@ -1,4 +1,9 @@
-"""The coverage of a drill: which of the deployed workloads it includes, and which it leaves out."""
+"""The coverage of a drill: which of the deployed workloads it includes, and which it leaves out.
+
+A drill exits with 3 if a declared source is missing, or with 1 if it also has an outage. Without the main part of a
+guess, which is at least half of what was found, it exits with 3 in any case. So it does for an invalid object in a side
+unit of a guess, if the user names a subfolder of a git repository. Any other gap fails only with `--strict`.
+"""
 
 from __future__ import annotations
 

@@ -2,6 +2,10 @@
 
 The old version shows whose Service it is, so these need no workload of its name, and less is in doubt than for the
 rules in services.py, whose codes they have. The drill shows these flaws in the event `change`.
+
+A check fails if such a Service selects no running workload, or if no container has its port names. It only warns if the
+selector is gone, if the pods do not declare a port number, or if an operator, a webhook or an unread part may supply
+what is missing. A workload that is scaled to zero passes, and so does a Service that becomes an ExternalName.
 """
 
 from collections.abc import Collection, Iterator, Sequence

@@ -1,5 +1,14 @@
 """A rule on the order in which Helm, Flux and Argo CD create the objects of a unit.
 
+Helm creates the `pre-install` hooks by weight, the ordinary objects, and then the `post-install` hooks. It waits for
+hooks that are Jobs or Pods, and with `--wait` for workloads. Flux also waits for workloads and Jobs, unless
+`disableWait` is set. Argo CD goes through PreSync, Sync and PostSync by wave, and waits for all workloads, Jobs and
+claims, except a DaemonSet with `OnDelete`.
+
+A late object fails a check if a chart is checked alone, or if a change brings both the object and the need for it. It
+only warns if the need, the tool or the wait is uncertain, or if an earlier release may have left the object. A chart
+without `{{ }}` is read as plain files, so its tool is uncertain.
+
 Sources: https://helm.sh/docs/topics/charts_hooks/, https://fluxcd.io/flux/components/helm/helmreleases/,
 https://argo-cd.readthedocs.io/en/stable/user-guide/sync-waves/
 """

@@ -1,4 +1,9 @@
-"""Says where the loss of a zone can be checked, and which pods may wait until their zone returns."""
+"""Says where the loss of a zone can be checked, and which pods may wait until their zone returns.
+
+The loss of a zone is only simulated. It is UNDETERMINED if the control plane would lose its quorum, if the cluster has
+more than 110 nodes, or if the user adds faults, actions, components or `--timing untimed`. The excuses for a lost
+worker apply to the whole zone, and `is_kept_apart` adds one, unless the remaining pods would lose their quorum.
+"""
 
 from __future__ import annotations
 

@@ -1,4 +1,9 @@
-"""The steps by which a patch reaches an existing object, if the API server would refuse it as one update."""
+"""The steps by which a patch reaches an existing object, if the API server would refuse it as one update.
+
+The API server fills in a default `rollingUpdate`, which server-side apply does not remove, and which `Recreate` and
+`OnDelete` forbid. The first step makes those fields the user's, so that the second can remove them. It already ends a
+rollout that hangs, but only `Recreate` waits until the old pod has stopped. A first installation needs no steps.
+"""
 
 from __future__ import annotations
 
