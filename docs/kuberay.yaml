@@ -1,3 +1,19 @@
+# A RayCluster with two workers, and a Job that runs a check on it. It needs the KubeRay operator.
+# Build this image in a checkout, push it to your registry, and write its name in place of clusterproof-ray:
+#
+#   FROM rayproject/ray:2.61.0-py311
+#   COPY --chown=ray . /tmp/clusterproof
+#   RUN pip install --no-cache-dir '/tmp/clusterproof[ray]'
+#
+# Then run:
+#
+#   kubectl create configmap manifests --from-file=k8s/
+#   kubectl apply -f kuberay.yaml
+#   kubectl logs --follow job/clusterproof
+#   kubectl delete -f kuberay.yaml
+#
+# The Job tries again until the cluster is ready, up to six times, and fails if the check has findings.
+# The head is a single pod. Neither the image nor this manifest has been run with a real KubeRay operator.
 apiVersion: ray.io/v1
 kind: RayCluster
 metadata:

@@ -55,12 +55,12 @@ def command(pattern: str) -> Recipe:
 RECIPES = {
     "proof in pytest": ("examples/application/test_manifests.py", python_test("test_recovery")),
     "random search in pytest": ("examples/application/test_manifests.py", python_test("test_several_events")),
-    "pull request": ("guides/check-a-pull-request.md", command(r"\$ clusterproof (prove .*)")),
+    "pull request": ("guides/check-pull-requests.md", command(r"clusterproof (prove --from HEAD.*)")),
     "nightly check": ("ci/nightly.yml", github_job("check")),
     "random search on GitHub": ("ci/nightly.yml", github_job("explore", "--examples 5")),
     "GitLab": ("ci/gitlab-comment.yml", gitlab_job),
     "pre-commit": ("../.pre-commit-hooks.yaml", command(r"args: \[(prove, .*)\]")),
-    "container": ("ci.md", command(r"docker run .* clusterproof (.*)")),
+    "container": ("guides/check-pull-requests.md", command(r"docker run .* clusterproof (.*)")),
     "KubeRay": ("kuberay.yaml", command(r"command: \[clusterproof, (.*), --ray")),
 }
 

@@ -68,9 +68,9 @@ def test_our_own_workflow_is_valid(checkout: Checkout) -> None:
 
 def test_the_page_has_them_all(checkout: Checkout) -> None:
     """docs/guides/check-pull-requests.md links to each file."""
-    page = (checkout.root / "docs" / "ci.md").read_text()
+    page = (checkout.root / "docs/guides/check-pull-requests.md").read_text()
 
-    assert [path.name for path in (checkout.root / "docs" / "ci").iterdir() if f"](ci/{path.name})" not in page] == []
+    assert [path.name for path in (checkout.root / "docs/ci").iterdir() if f"](../ci/{path.name})" not in page] == []
 
 
 def test_there_is_one_workflow(checkout: Checkout, tmp_path: Path) -> None:
@@ -80,7 +80,8 @@ def test_there_is_one_workflow(checkout: Checkout, tmp_path: Path) -> None:
     main(["init", str(tmp_path), "--workflow"])
 
     assert (tmp_path / ".github/workflows/clusterproof.yml").read_text() == text
-    assert (checkout.root / "docs/guides/check-pull-requests.md").read_text().split("```")[1].removeprefix("text") in text
+    page = (checkout.root / "docs/guides/check-pull-requests.md").read_text()
+    assert page.partition("\n## On GitHub\n")[2].split("```")[1].removeprefix("text") in text
 
 
 def test_commands_exist(checkout: Checkout) -> None:

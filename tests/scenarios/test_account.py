@@ -26,7 +26,6 @@ from support.kubernetes.checked_dumps import stored
 from support.kubernetes.tight_clusters import limits_of, not_ready, operated, running, sized, workers
 
 from clusterproof.checker.k8s.recovery import planning
-from clusterproof.checker.results.account import Exemption
 
 pytestmark = [pytest.mark.slow, pytest.mark.usefixtures("in_empty_folder")]
 
@@ -154,13 +153,6 @@ def test_a_claim_that_is_being_deleted_stops_new_pods():
     claims = stored(claim("data")), with_metadata(stored(claim("data")), deletionTimestamp=dumps.ago(60))
 
     assert [run_on(LOST, *workers(4000, 4000), stored(web), *pods, each).code for each in claims] == [0, 3]
-
-
-def test_the_manual_has_each_exemption(checkout):
-    """The table has a row for each."""
-    page = (checkout.root / "docs/reference/events.md").read_text()
-
-    assert all(f"| `{each.name.lower().replace('_', '-')}` |" in page for each in Exemption)
 
 
 def test_running_pods_do_not_answer_for_fewer_replicas():

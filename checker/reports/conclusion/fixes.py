@@ -1,4 +1,4 @@
-"""The fixes of a check: joined for all outputs, and as data for programs. docs/reference/verdicts.md has the schema."""
+"""The fixes of a check: joined for all outputs, and as data for programs. docs/reference/json.md has the schema."""
 
 from __future__ import annotations
 

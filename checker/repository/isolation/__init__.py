@@ -2,7 +2,7 @@
 
 `border.py` has the one check for paths. `processes.py` runs a program with limits, and `sandbox.py` takes the network
 and all other files from it. `masked_texts.py` keeps the values of Secrets out of traces.
-docs/guides/check-a-repository.md states what is guaranteed on which system.
+docs/reference/security.md states what is guaranteed on which system.
 
 A change must keep this true: each path that a repository names passes `Border.inside` before it is opened, each
 program starts in `run_program`, and nothing in a repository can switch the sandbox off.

@@ -24,7 +24,7 @@ from clusterproof.event_names import shown_event, shown_events
 from clusterproof.models.kubernetes.api import NodeSpec
 from clusterproof.models.kubernetes.components import faults
 
-MANUAL = Path(__file__).parents[5] / "docs" / "events.md"
+MANUAL = Path(__file__).parents[5] / "docs" / "reference" / "events.md"
 
 
 def test_the_manual_and_the_help_list_every_event(capsys: pytest.CaptureFixture[str]) -> None:
