@@ -12,13 +12,23 @@ markdown_extensions:
 not_in_nav: adr/*
 nav:
   - README.md
+  - Tutorials:
+      - tutorials/check-your-manifests.md
+      - tutorials/write-a-specification.md
   - Guides:
-      - guides/test-your-manifests.md
-      - guides/check-a-pull-request.md
-      - guides/lose-a-node.md
-      - guides/drain.md
-      - guides/undetermined.md
-      - tutorial.md
+      - guides/check-a-repository.md
+      - guides/check-pull-requests.md
+      - guides/check-a-running-cluster.md
+      - guides/measure-downtime.md
+      - guides/declare-dependencies.md
+      - guides/test-in-pytest.md
+      - guides/search-at-random.md
+      - guides/read-a-counterexample.md
+      - guides/when-there-is-no-answer.md
+      - guides/model-your-controller.md
+      - guides/check-an-operator.md
+      - guides/test-real-code.md
+      - guides/validate-logs.md
   - Examples:
       - examples/rollout/README.md
       - examples/application/README.md
@@ -31,10 +41,25 @@ nav:
       - examples/maintenance/README.md
       - examples/protocol/README.md
       - examples/operator/README.md
-  - Check and explore: [events.md, running-clusters.md, exploring.md, overlaps.md, verdicts.md, python-tests.md, components.md, check-files.md, changes.md, ci.md, large-checks.md]
-  - Drill: [drill.md, diagnostics.md, drill-assumptions.md, drill-rules.md, live.md, drill-json.md]
-  - Inputs: [repositories.md, inputs.md, operator-kinds.md, request-path.md, dependencies.md]
-  - Specifications: [language.md, api.md, operators.md, custom-controllers.md, testing-code.md, validating-logs.md]
-  - Tools: [cli.md, settings.md, pictures.md, kubectl.md, glossary.md]
-  - How far to trust an answer: [kubernetes-model.md, reductions.md, accuracy.md, benchmarks.md]
-  - Development: [architecture.md, extending.md, adr/README.md]
+  - Reference:
+      - reference/verdicts.md
+      - reference/events.md
+      - reference/commands.md
+      - reference/configuration.md
+      - reference/codes.md
+      - reference/json.md
+      - reference/operator-kinds.md
+      - reference/security.md
+      - reference/language.md
+      - reference/api.md
+  - Explanation:
+      - explanation/what-a-proof-covers.md
+      - explanation/how-a-drill-works.md
+      - explanation/reductions.md
+      - explanation/accuracy.md
+      - explanation/benchmarks.md
+      - explanation/glossary.md
+  - For maintainers:
+      - architecture.md
+      - extending.md
+      - adr/README.md
