@@ -12,31 +12,45 @@ from clusterproof.wording import capitalized
 class Effect(Enum):
     """What a limit does to a proof."""
 
-    VOIDS = "the property is UNDETERMINED"
-    WEAKENS = "it stays PROVED, but --strict fails"
-    IS_NAMED = "it stays PROVED, and exit codes stay"
+    VOIDS = "The verdict is UNDETERMINED."
+    WEAKENS = "The verdict stays PROVED, but `--strict` fails."
+    IS_NAMED = "The verdict stays PROVED, and `--strict` passes."
 
 
 class LimitKind(Enum):
-    """The kinds of limits, each with its effect and its text. Its `code` is part of the JSON.
+    """The kinds of limits, each with its effect, what the proof leaves out, and its text in a report.
 
+    Reports call them caveats. The `code` is part of the JSON, and `--explain` and the manual show `left_out`.
     A text may follow ", but", so it has neither its first capital nor its last full stop.
     """
 
     JUMPING_CLOCK = (
         Effect.WEAKENS,
+        "some of the seconds between two timers.",
         "time advanced only from timer to timer ({detail}). --timing ticks tries every second",
     )
     WHOLE_SECONDS = (
         Effect.WEAKENS,
+        "rounds of a loop that take less than a second, which can keep a `Timer(1)` from running out.",
         (
             "only if time passes in whole seconds ({detail}). Shorter rounds of a loop can keep a Timer(1) from "
             "running out; multiply all times by 2 to check them"
         ),
     )
-    STOPPED_CLOCK = Effect.WEAKENS, "time never passes while a timer runs: {detail}. Give a step urgent=False"
+    STOPPED_CLOCK = (
+        Effect.WEAKENS,
+        (
+            "the end of a timer, because an urgent step is always possible. In a large system, a clock that stops "
+            "only after some time has passed may go unnoticed."
+        ),
+        "time never passes while a timer runs: {detail}. Give a step urgent=False",
+    )
     DISCARDED_LOOP = (
         Effect.WEAKENS,
+        (
+            "the runs beyond your constraint, although a loop within it was discarded only because it keeps a timer "
+            "waiting."
+        ),
         (
             "a loop that breaks the property was discarded because it keeps a timer waiting, and the runs in which "
             "time passes may leave the constraint. Bound the state with require(...) instead"
@@ -44,36 +58,82 @@ class LimitKind(Enum):
     )
     INSTANT_STEP = (
         Effect.IS_NAMED,
+        "the delay of a step that takes no time only by default.",
         "only if {about} takes no time. Write within_seconds=N, or urgent=True if that is meant",
     )
-    NETWORK_ENTRIES = Effect.WEAKENS, "{about} reads {detail}, and not messages. Write network.waiting(s)"
-    UNKNOWN_LABEL = Effect.VOIDS, "{about} names no label of the process. Write one of {detail}"
-    UNMODELLED_INPUT = Effect.VOIDS, "for {about}, this check does not cover {detail}"
+    NETWORK_ENTRIES = (
+        Effect.WEAKENS,
+        (
+            "messages, because a function reads a `Bag` or a `Fifo` as if it held them. This is found by reading your "
+            "code, which is followed through variables and helper functions, but not through lambdas or methods."
+        ),
+        "{about} reads {detail}, and not messages. Write network.waiting(s)",
+    )
+    UNKNOWN_LABEL = (
+        Effect.VOIDS,
+        (
+            "a process that the property compares only with labels that it lacks. This is found by reading your code, "
+            "which is followed through variables and helper functions, but not through lambdas or methods."
+        ),
+        "{about} names no label of the process. Write one of {detail}",
+    )
+    UNMODELLED_INPUT = (
+        Effect.VOIDS,
+        "a part of the manifests that the model does not cover.",
+        "for {about}, this check does not cover {detail}",
+    )
     DECLARED_FACT = (
         Effect.VOIDS,
+        "a fact that the manifests declare and the check does not simulate, such as a leader or a quorum.",
         "{about} is assumed to {detail}. To simulate it without this assumption, run clusterproof drill",
     )
-    UNMODELLED_PROGRAM = Effect.IS_NAMED, "{about} is assumed to {detail}"
+    UNMODELLED_PROGRAM = (
+        Effect.IS_NAMED,
+        "something that the report names, such as another scheduler, a check at start-up or a guessed quorum.",
+        "{about} is assumed to {detail}",
+    )
     UNMODELLED_VERSION = (
         Effect.WEAKENS,
+        (
+            "whatever differs between the Kubernetes version of your nodes and the nearest one that is modelled. "
+            "`--set kubernetes_version=VERSION` accepts that."
+        ),
         "the nodes run Kubernetes {about}, which is not modelled. The check uses the nearest version, {detail}",
     )
     CONTROL_PLANE_NODE = (
         Effect.WEAKENS,
+        "the failure of a node that the control plane needs.",
         "the loss of the node {about} was not checked, because the control plane may not work without it",
     )
-    ONLY_NODE = Effect.WEAKENS, "you cannot lose your only {detail}, because its pods would wait until it returns"
+    ONLY_NODE = (
+        Effect.WEAKENS,
+        "the event `worker-lost` in a cluster of one node. The table of events shows `may wait`.",
+        "you cannot lose your only {detail}, because its pods would wait until it returns",
+    )
     LIKELY_LEADER = (
         Effect.IS_NAMED,
+        (
+            "that a workload whose role may write Leases may exit during a control plane outage. Declare its need as "
+            "`kubernetes: requests` or `kubernetes: nothing`."
+        ),
         "{about} might exit while the API server is down, because it probably uses leader election",
     )
     UNSEARCHED_EVENT = (
         Effect.IS_NAMED,
+        "an event that you did not ask about, whose simulation has failed.",
         "{about} does not recover from the event {detail} in a simulation. To see why, add --event {detail}",
     )
-    GUESSED_WAIT = Effect.IS_NAMED, "if {about} {detail}, it never recovers from the loss of all its pods"
+    GUESSED_WAIT = (
+        Effect.IS_NAMED,
+        (
+            "that a workload probably waits for another one when it starts. The simulation of that wait does not show "
+            "that it recovers."
+        ),
+        "if {about} {detail}, it never recovers from the loss of all its pods",
+    )
     ONLY_SIMULATED = (
         Effect.IS_NAMED,
+        "the search of `all-pods-restart`, because it is too large. The table of events shows `simulated`.",
         (
             "{about} was only simulated for the event {detail}, because the full search is large. "
             "To run the full search, add --event {detail}"
@@ -81,6 +141,7 @@ class LimitKind(Enum):
     )
     LARGE_SEARCH = (
         Effect.WEAKENS,
+        "the rest of a search that has passed its limit of states. The table of events shows `simulated`.",
         (
             "{about} was only simulated for the events whose full search is too large. "
             "To search further, add --bound states=N"
@@ -88,24 +149,43 @@ class LimitKind(Enum):
     )
     NO_SEARCH = (
         Effect.IS_NAMED,
+        "other placements and orders of steps after the loss of a zone. The table of events shows `simulated`.",
         "the event {detail} is only simulated, from one placement of the pods. That is not a proof",
     )
     ZONE_WITH_QUORUM = (
         Effect.VOIDS,
+        "the loss of a zone without which the control plane has no quorum.",
         (
             "without the zone {about}, the control plane has no quorum and replaces no pod, so that loss was not "
             "simulated. Spread the control plane over three zones"
         ),
     )
-    IMPOSSIBLE_EVENT = Effect.VOIDS, "the event {detail} cannot happen in this cluster, so nothing is proved about it"
-    IMPOSSIBLE_ACTION = Effect.VOIDS, "the action {detail} can never happen, so nothing is proved about it"
-    SPARE_WORKERS = Effect.IS_NAMED, "{about} is proved to recover on {detail}"
+    IMPOSSIBLE_EVENT = (
+        Effect.VOIDS,
+        "an event that never happens in the search.",
+        "the event {detail} cannot happen in this cluster, so nothing is proved about it",
+    )
+    IMPOSSIBLE_ACTION = (
+        Effect.VOIDS,
+        "an action of a `controller_system` that never happens in the search.",
+        "the action {detail} can never happen, so nothing is proved about it",
+    )
+    SPARE_WORKERS = (
+        Effect.IS_NAMED,
+        "a cluster without the assumed spare workers, whose simulation has failed.",
+        "{about} is proved to recover on {detail}",
+    )
     LARGEST_SIZE = (
         Effect.WEAKENS,
+        "the maximum size of an autoscaled workload, whose simulation has failed.",
         "{about} fails at the autoscaler's maximum, with {detail}. To see why, add --set autoscaled=max",
     )
     ONE_PLACEMENT = (
         Effect.WEAKENS,
+        (
+            "other assignments of pods to nodes than that of your dump, in which a pod may not fit. A proof of the "
+            "whole cluster in every placement lifts this caveat."
+        ),
         (
             "the nodes have enough capacity while the pods are where the cluster dump shows them. "
             "After pods have moved, the capacity may not be enough"
@@ -113,15 +193,22 @@ class LimitKind(Enum):
     )
     FIXED_PODS = (
         Effect.WEAKENS,
+        "that the other pods of a dump may move to other nodes. Only a check of events counts them there.",
         "the pods of {detail} never move in this check. To count them on the other nodes, too, use --event",
     )
-    NEW_NODE = Effect.WEAKENS, "a pod may not fit on any node until {about} adds one"
+    NEW_NODE = (
+        Effect.WEAKENS,
+        "whether an autoscaler or a provider really adds the node that a pod may need.",
+        "a pod may not fit on any node until {about} adds one",
+    )
     FIRST_DEPLOYMENT = (
         Effect.IS_NAMED,
+        "a first deployment in which the workload comes last, and may not fit.",
         "{about} is assumed to be running before the event, although its pods may not fit if it is deployed last",
     )
     DRAIN_OF_OTHERS = (
         Effect.IS_NAMED,
+        "the PodDisruptionBudgets and finalizers of other workloads, although a pod finds a node only after the drain.",
         (
             "a pod may not fit on any node until the drain has finished. "
             "The drain is assumed not to be blocked by {detail}"
@@ -129,20 +216,34 @@ class LimitKind(Enum):
     )
     NO_ROOM = (
         Effect.VOIDS,
+        "the pods of other workloads, which may leave too little capacity on your nodes.",
         "the check could not prove that the nodes have enough capacity for {about}, and no simulation found a shortage",
     )
-    NOT_PLAYED_BACK = Effect.IS_NAMED, "this check does not cover {about} {detail}"
-    LIMITED_NEED = Effect.IS_NAMED, "the proof for {about} depends on {detail}, whose own recovery is not fully proved"
+    NOT_PLAYED_BACK = (
+        Effect.IS_NAMED,
+        (
+            "a case whose simulation or search did not finish: another size, other nodes, the pods of a webhook, or a "
+            "rollout after a failed node has returned."
+        ),
+        "this check does not cover {about} {detail}",
+    )
+    LIMITED_NEED = (
+        Effect.IS_NAMED,
+        "whatever the proof of a needed webhook or Service leaves out.",
+        "the proof for {about} depends on {detail}, whose own recovery is not fully proved",
+    )
     HELD_DRAIN = (
         Effect.IS_NAMED,
+        "the PodDisruptionBudget of a client, which may block the drain after which the workload comes back.",
         (
             "the pods of {about} may come back only after the drain has finished, and {detail} may block the drain "
             "until they are back. To check these workloads together, add --set dependencies=on"
         ),
     )
 
-    def __init__(self, effect: Effect, sentence: str) -> None:
+    def __init__(self, effect: Effect, left_out: str, sentence: str) -> None:
         self.effect = effect
+        self.left_out = left_out
         self.sentence = sentence
 
     @property

@@ -324,7 +324,8 @@ _CODES = (
         rank=Rank.SEVERAL_PODS,
         summary="An outage of unknown cause",
         title="{value} is disrupted, and the cause is unknown",
-        explanation="The simulation shows the outage, but none of the known causes explains it.",
+        explanation="The simulation shows the outage, but none of the known causes explains it. To accept it, name its "
+        "event or its property instead of this code.",
         remedy="Read its timeline with --explain NAME.",
     ),
     Code(
@@ -400,8 +401,10 @@ CODES: Mapping[str, Code] = {each.name: each for each in _CODES}
 UNKNOWN_CAUSE = "unknown-cause"
 UNANSWERED, ONLY_NODE = "unanswered", "only-node"
 CODES_OF_CHECKS = {
-    UNANSWERED: "No verdict, count or exemption covers an object of the input. Its reason says what is missing.",
-    ONLY_NODE: "You have named the event worker-lost, and the cluster has no other node that is up.",
+    UNANSWERED: "No verdict, count or exemption covers an object of the input, such as an owner of pods, a "
+    "PodDisruptionBudget, a ResourceQuota or a webhook, so it is UNDETERMINED. Its reason says what is missing.",
+    ONLY_NODE: "You have named the event worker-lost, and the cluster has no other node that is up. "
+    "Add a node, or pass --accept only-node.",
 }
 """The codes that no drill has, each with its explanation."""
 DOUBTFUL_INPUT, DOUBTFUL_CHECK, STRICT, EXCEPTION = "doubtful-input", "doubtful-check", "strict", "exception"

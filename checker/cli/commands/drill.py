@@ -14,7 +14,7 @@ import attrs
 
 from clusterproof.checker.answering.resolving import expanded
 from clusterproof.checker.cli.drain_option import drain_report, refuse_conflicts, save_dump
-from clusterproof.checker.cli.explain_option import explain_codes
+from clusterproof.checker.cli.explain_option import explain_codes, is_explained
 from clusterproof.checker.cli.from_option import planned_comparison
 from clusterproof.checker.cli.input_options import input_fields
 from clusterproof.checker.cli.ray_option import machines_at, ray_address_of
@@ -24,7 +24,6 @@ from clusterproof.checker.k8s.drill.change.environments import ReviewPlan
 from clusterproof.checker.k8s.drill.change.judging import since_baseline, with_weaknesses
 from clusterproof.checker.k8s.drill.change.report import baseline_summary, review_report
 from clusterproof.checker.k8s.drill.planning import drilled_names, planned_drill
-from clusterproof.checker.k8s.drill.reference.entries import is_code
 from clusterproof.checker.k8s.drill.report.coverage import gaps_of
 from clusterproof.checker.k8s.drill.report.drain_data import drain_json
 from clusterproof.checker.k8s.drill.report.drain_remarks import node_remarks
@@ -94,7 +93,7 @@ def _needs_plan(options: argparse.Namespace, request: Request) -> bool:
     """False if the user asks only for units or codes. A Service or workload that is named like a code comes first."""
     if options.list_units:
         return False
-    if not options.explain or not all(map(is_code, options.explain)):
+    if not options.explain or not all(map(is_explained, options.explain)):
         return True
     return not drilled_names(request).isdisjoint(options.explain)
 

@@ -195,6 +195,8 @@ refused-update:
     The change edits an immutable field. A Job counts only if a tool keeps it in the cluster.
     It is a question if an earlier hook of the same unit has the right to delete the object, and a command that
     may do so or a shell script that was not read.
+    A change of strategy that skips the first of its two steps counts, too. If only server-side apply refuses that
+    change, it is a question, and only for objects of Helm, Flux, or Argo CD with ServerSideApply=true.
   before: {}
   service: {spec: {clusterIP: None}}
 lost-name:
@@ -585,7 +587,9 @@ side-port:
   container: *port
   service: {spec: {ports: [{name: http, port: 80}, {name: metrics, port: 9090, targetPort: metrics}]}}
 missing-backend:
-  explanation: Its requests reach no pod. If an unread chart may create the Service, this is a question.
+  explanation: >-
+    Its requests reach no pod. If an unread chart may create the Service, this is a question. A check fails only for a
+    missing port, because the Service may belong to another release. It only warns if an Ingress names the targetPort.
   objects: [{<<: *ingress, spec: {defaultBackend: {service: {name: web, port: {number: 8080}}}}}]
 
 # --- rules about a start from nothing
@@ -683,7 +687,10 @@ drain-pace:
 # --- rules about the input
 
 unknown-field:
-  explanation: The API does not have this field. kubectl and server-side apply refuse the object, and other tools drop the field.
+  explanation: >-
+    The API does not have this field. kubectl and server-side apply refuse the object, and other tools drop the field.
+    It only warns if the field may be newer than the schema, if the file may not be deployed, or if the tool may drop
+    the field, as Argo CD does. A misplaced field in a chart fails a check, although Helm may drop it silently.
   container: {livenesProbe: {tcpSocket: {port: 80}}}
 invalid-field:
   explanation: The API server refuses a value of the wrong type, an unknown choice, or an object that lacks a field.
@@ -731,6 +738,7 @@ missing-object:
     A Secret, ConfigMap, claim or ServiceAccount is named after the pods' Helm release, and nothing there has it or may
     create it. Or it is in another namespace, because only one of the two names a namespace. A missing Secret
     whose name ends that of another Secret may have been renamed. That is a guess, which --strict does not count.
+    In the other cases, a proof of the workload gets a caveat.
   workload: {metadata: {labels: {app.kubernetes.io/instance: shop}}}
   pod: {serviceAccountName: shop-web}
 created-too-late:
@@ -738,6 +746,7 @@ created-too-late:
     Helm, Flux or Argo CD waits for pods that need an object of a later hook or sync wave.
     Argo CD also waits for a claim whose class binds it only for a pod of a later wave.
     It only warns if an earlier release may have left the object, or if the wait is not certain.
+    If a script or an unknown controller creates the object earlier, accept this code.
   workload: {metadata: {annotations: {argocd.argoproj.io/sync-wave: "-1"}}}
   pod: {serviceAccountName: web}
   objects:
