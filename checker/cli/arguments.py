@@ -244,7 +244,7 @@ def _add_views(commands: argparse._SubParsersAction[Parser]) -> None:
 
 def _add_trace_commands(commands: argparse._SubParsersAction[Parser]) -> None:
     """The commands that take a trace."""
-    replay = commands.add_parser("replay", help="run a trace again and compare every state")
+    replay = commands.add_parser("replay", help="run a trace again and compare every state", epilog=help_texts.REPLAY)
     replay.add_argument("trace", metavar="TRACE", help="a file that --out has written")
     replay.add_argument(
         "--confirm", action="store_true", help="repeat an operator's trace with a real API server on 127.0.0.1"
@@ -406,7 +406,11 @@ def _add_explore_options(parser: argparse.ArgumentParser) -> None:
 def _add_result_options(parser: argparse.ArgumentParser, *, has_from: bool) -> None:
     what = parser.add_argument_group("results")
     what.add_argument("-v", "--verbose", action="store_true", help="show all traces, verdicts, counts and assumptions")
-    what.add_argument("--stop-at-first", action="store_true", help="stop when one property is REFUTED")
+    what.add_argument(
+        "--stop-at-first",
+        action="store_true",
+        help="stop when one property is REFUTED; ignored with accepted findings, --baseline or --from",
+    )
     what.add_argument(
         "--try-fixes",
         choices=("auto", "on", "off"),
@@ -414,7 +418,7 @@ def _add_result_options(parser: argparse.ArgumentParser, *, has_from: bool) -> N
         help="check the manifests again with the proposed fixes; default: auto, as far as that is quick",
     )
     add_finding_options(what, "web:drain or web:multi-attach", has_from=has_from)
-    add_list(what, "--explain", "CODE", "explain the code of a finding, such as multi-attach, and check nothing")
+    add_list(what, "--explain", "CODE", "explain a finding or a caveat by its code, such as multi-attach")
     what.add_argument("--out", metavar="DIR", help="save a trace and a picture of each counterexample in this folder")
     what.add_argument("--strict", action="store_true", help="exit code 3 for most warnings, and for some caveats")
 

@@ -52,8 +52,11 @@ To check that your workloads recover from rollouts, drains and failures, use clu
 
 STRICT = """\
 --strict fails on warnings, on parts that were not read, on ignored fields that might change a
-verdict, and on some caveats, such as a pod that fits only on a new node. It does not fail on
-`may wait`, or on the warning about an event that you did not ask about.
+verdict, and on some caveats, such as a pod that fits only on a new node; --explain CODE says
+whether a caveat counts. It fails on `may wait` only if you give your own nodes, and either there is
+only one, or every workload may wait for a lost node. It does not count notes, or the warnings about
+an event that you did not ask about, about properties that leave out recovery, about a Secret that
+may have been renamed, and about the speed of a search.
 """
 
 NEEDS = """\
@@ -84,12 +87,27 @@ profiles:
   nightly  longer runs, for 15 minutes
 """
 
+BOUNDS = """\
+--bound seconds counts from the start of the command, and also ends Helm, kustomize and commands.
+"""
+
+CHECKPOINTS = """\
+--checkpoint turns partial-order reduction off. With --resume, only the bounds may differ.
+"""
+
+RUNS = """\
+With --event, --examples N gives each group of workloads N scenarios, besides the runs of single
+events, and --set takes no ranges. A search may take a quarter longer than --bound seconds. It uses
+several cores only on Linux, and a seed gives the same runs on any number of cores.
+"""
+
 EXPLORE_EXIT_CODES = """\
 exit codes:
   0  no counterexample was found
   1  something is REFUTED, the manifests have a MISTAKE, or --overlaps has a finding
   2  wrong arguments or specification
   3  no counterexample, with --fail-on undetermined; a dump shows something broken now;
+     a workload had no run; a finding was not repeated on the whole cluster;
      --strict found warnings; or --overlaps has not tried every pair
   4  an internal error, or your own code raised an exception or is impure
 """
@@ -132,6 +150,16 @@ examples:
   clusterproof kubectl trace.json get pods -o jsonpath='{.items[*].metadata.name}'
 
 The exit codes are those of kubectl, 0 or 1, and 2 for wrong arguments.
+"""
+
+REPLAY = """\
+The manifests are rendered again, so replay needs the same files and programs, and any --fetch or
+--run-commands of the first run.
+
+exit codes:
+  0  the trace repeats; with --confirm, the counterexample also happens on the real API server
+  1  with --confirm, the real API server does something else
+  2  wrong arguments, or the trace is damaged or no longer fits
 """
 
 SERVE = """\

@@ -62,7 +62,8 @@ def cluster_scope(request: Request, inputs: Inputs, names: Names | None = None) 
         if name not in FAULTS:
             raise unknown("fault", name, FAULTS, request.place("faults", name))
         if not choice.heals and name not in HEALS:
-            raise UsageError.at(request.place("faults", name), f"{name} never recovers; leave heals out")
+            fate = "is always restarted" if name == "kill-process" else "never recovers"
+            raise UsageError.at(request.place("faults", name), f"{name} {fate}; leave heals out")
         faults[name] = FaultBudget(budget=choice.in_language, heals=choice.heals)
     flags = {flag: request.choice(flag, "true", "false") == "true" for flag in DRAIN_FLAGS}
     allowed = user_actions(request.actions, names or object_names(inputs), **flags)
