@@ -31,7 +31,9 @@ inputs:
       so write "false" if a public repository uses private charts
     default: "true"
   programs:
-    description: The programs to install, of helm, kustomize and kubectl; nothing to use those on the PATH
+    description: >-
+      The programs to install, of helm, kustomize and kubectl; nothing to use those on the PATH.
+      Their checksums are verified, and other steps do not see them
     default: helm kustomize
   python-version:
     description: The version of Python, 3.11 or newer

@@ -71,7 +71,7 @@ FAULT: Mapping[str, Schema] = {"budget": TIMES, "heals": {"type": ["boolean", "n
 """The keys of a fault with more than a budget."""
 
 DRILL: Mapping[str, Key] = {
-    "events": Key("the only events", dict),
+    "events": Key("the only events to simulate", dict),
     "accept": Key("accepted outages, such as worker-lost<=60s", lambda: _one_or_more(TEXT)),
     "kinds": Key("files that say what operators make of further kinds", lambda: _one_or_more(TEXT)),
     "twice": Key("workloads that may get a second pod, or all", lambda: _one_or_more(TEXT)),
@@ -175,7 +175,7 @@ KEYS: Mapping[str, Key] = {
     "sources": Key("what is deployed: paths, kustomizations, charts and commands", _sources),
     "exclude": Key("files, and objects as KIND/NAME, that are not deployed", lambda: _one_or_more(TEXT)),
     "environments": Key("further keys for each environment; the first one is the default", _environments),
-    "target": Key("a built-in system, or one in Python, such as shop.py:system", lambda: PATH),
+    "target": Key("a built-in system, or one such as shop.py:system, which runs only with --target", lambda: PATH),
     "cluster": Key("the nodes: a kind configuration", lambda: PATH),
     "nodes": Key("the nodes: the output of kubectl get nodes -o yaml", lambda: PATH),
     "manifests": Key(
@@ -184,20 +184,21 @@ KEYS: Mapping[str, Key] = {
     "namespace": Key("the only namespace to check", lambda: {"type": ["string", "null"]}),
     "events": Key("the events from which everything must recover, or all; a drill has its own", dict),
     "actions": Key("what the user may do, once each", _actions),
-    "faults": Key("how often each fault may happen", _faults),
+    "faults": Key("how often each fault may happen: a number, or unbounded", _faults),
     "properties": Key("the properties to check; default: all that ordinary clusters keep", _names_or_text(_properties)),
-    "bounds": Key("when to stop", lambda: _mapping(BOUNDS)),
-    "scope": Key("settings, as for --set; clusterproof list shows them", dict),
+    "bounds": Key("when to stop: states, seconds (default: 600), depth or memory", lambda: _mapping(BOUNDS)),
+    "scope": Key("settings, as for --set, such as {workers: 3}; clusterproof list shows them", dict),
     "reductions": Key("off: search every state, order and placement", _switch),
     "undetermined": Key("allow: exit code 0 if a property is UNDETERMINED", lambda: {"enum": [*UNDETERMINED, None]}),
     "large_searches": Key(
-        "simulate: an event whose search is too large passes if its simulations do",
+        "simulate: an event whose search is too large passes if its simulations do. It is the default of prove, "
+        "and init writes it. Elsewhere, the default is search",
         lambda: {"enum": [*LARGE_SEARCHES, None]},
     ),
     "accept": Key("accepted findings, such as replicas-converge", lambda: _one_or_more(TEXT)),
     "needs": Key("for each workload the Services that it needs, and for what; clusterproof needs prints it", _needs),
     "overlaps": Key("on: explore and pytest look for outages that need two events", _switch),
-    "drill": Key("events and accepted outages of a drill", _drill),
+    "drill": Key("the events, accepted outages and other options of a drill", _drill),
 }
 """The keys of a check file, all optional."""
 

@@ -1,4 +1,4 @@
-"""docs/reference/commands.md is made from the parser. Run this file with `--rewrite-snapshots` to write it again."""
+"""The help of the commands, from which docs/reference/commands.md is made."""
 
 from __future__ import annotations
 
@@ -8,77 +8,7 @@ import re
 import pytest
 
 from clusterproof.checker.cli import main
-from clusterproof.checker.cli.arguments import COMMANDS, command_parser
-
-HEAD = """\
-# Commands
-
-`clusterproof COMMAND --help` prints the same. For `prove`, `check`, `explore` and `drill` it has only the common
-options, and `--help-all` has the rest. [Verdicts](verdicts.md) has the exit codes.
-`tests/repo/test_cli_reference.py` makes the tables from the parser.
-"""
-LAST_HEADING = "## Editors and shells\n"
-"""From here on, the page is edited directly."""
-SHARED = {"input options": "-f, --filename", "system options": "--fault", "result options": "--accept"}
-"""The tables that several commands share. Each has what all commands with the given option have in common."""
-
-
-def cell(text: str) -> str:
-    return re.sub(r"([|<*])", r"\\\1", " ".join(text.split()))
-
-
-def spelling(action: argparse.Action) -> str:
-    value = action.metavar or ("|".join(map(str, action.choices)) if action.choices else action.dest.upper())
-    words = ", ".join(action.option_strings), "" if action.nargs == 0 else value
-    return "`{}`".format(" ".join(filter(None, words)).replace("|", r"\|"))
-
-
-def rows_of(parser: argparse.ArgumentParser) -> list[str]:
-    shown = [each for each in parser._actions if each.help != argparse.SUPPRESS and "help" not in each.dest]
-    return [f"| {spelling(each)} | {cell((each.help or '') % vars(each))} |" for each in shown]
-
-
-def section(title: str, text: str, rows: list[str]) -> list[str]:
-    table = ["| argument | meaning |", "|---|---|", *rows, ""] if rows else []
-    return [f"## {title}", "", text, "", *table]
-
-
-def link(title: str) -> str:
-    return f"[{title}](#{title.replace(' ', '-')})"
-
-
-def test_the_reference_has_every_option(checkout, request) -> None:
-    """The reference of the commands says what the parser says."""
-    [commands] = command_parser()._subparsers._group_actions
-    summaries = {each.dest: cell(each.help[0].upper() + each.help[1:]) for each in commands._choices_actions}
-    own = {name: rows_of(commands.choices[name]) for name in COMMANDS}
-    takes: dict[str, list[str]] = {name: [] for name in COMMANDS}
-    shared = []
-    for title, option in SHARED.items():
-        users = [name for name in COMMANDS if any(row.startswith(f"| `{option} ") for row in own[name])]
-        common = [row for row in own[users[0]] if all(row in own[name] for name in users)]
-        shared += section(title.capitalize(), f"For {', '.join(users)}.", common)
-        for name in users:
-            own[name] = [row for row in own[name] if row not in common]
-            takes[name].append(link(title))
-    lines = [HEAD, ", ".join(map(link, COMMANDS)), ""]
-    first: dict[str, str] = {}
-    for name in COMMANDS:
-        by_command: dict[str, list[str]] = {}
-        for row in own[name]:
-            by_command.setdefault(first.setdefault(row, name), []).append(row)
-        rows = by_command.pop(name, [])
-        also = f" Takes the {', '.join(takes[name])}." if takes[name] else ""
-        for other, same in by_command.items():
-            names = (re.split("[` ,]", row)[2] for row in same)
-            also += f" As in {link(other)}: `{'`, `'.join(names)}`."
-        lines += section(name, f"{summaries[name]}.{also}", rows)
-    path = checkout.root / "docs" / "cli.md"
-    text = "\n".join([*lines, *shared, LAST_HEADING + path.read_text().partition(LAST_HEADING)[2]])
-
-    if request.config.getoption("--rewrite-snapshots"):
-        path.write_text(text)
-    assert path.read_text() == text
+from clusterproof.checker.cli.arguments import command_parser
 
 
 @pytest.mark.parametrize(("option", "word", "means"), [("orders", "merged", "auto"), ("fingerprint_bits", "128", "96")])

@@ -33,7 +33,6 @@ from support.harness.checkout import FOLDERS, Checkout, copy_package
 from support.harness.commands import run_command
 
 import clusterproof
-from clusterproof.models.kubernetes.components.user_commands import USER_COMMANDS
 
 NOT_FOR_USERS = (
     *("narration", "symmetry", "name", "obstacle", "general_states_factor"),
@@ -285,14 +284,6 @@ def test_each_example_of_an_extension_works(checkout: Checkout, reader: Reader) 
         (reader.directory / folder).symlink_to(package / folder)
 
     assert reader.follow(checkout.root / EXTENDING) == []
-
-
-def test_all_actions_of_the_user_are_on_the_page(checkout: Checkout) -> None:
-    """The table of check files has a line for each action of the user, with the words of `clusterproof list`."""
-    page = (checkout.root / "docs/reference/configuration.md").read_text(encoding="utf-8")
-    lines = [line for line in page.splitlines() if line.startswith("| `{")]
-
-    assert lines == [f"| `{command.example}` | {command.does} |" for command in USER_COMMANDS]
 
 
 def test_all_names_of_the_language_are_on_its_page(checkout: Checkout) -> None:

@@ -1,4 +1,4 @@
-"""docs/reference/configuration.md is made from the table of settings. Run this file with `--rewrite-snapshots` to write it again."""
+"""The table of settings, from which `clusterproof list` and docs/reference/configuration.md are made."""
 
 from __future__ import annotations
 
@@ -12,47 +12,9 @@ from clusterproof.checker.k8s.cluster.scope.cluster_scope import DRAIN_FLAGS
 from clusterproof.checker.k8s.cluster.scope.parameters import SIZES
 from clusterproof.checker.k8s.cluster.scope.settings import BY_KEY, SETTINGS
 from clusterproof.checker.k8s.cluster.scope.traffic import TIMES
+from clusterproof.checker.k8s.mistakes.annotations import KINDS
 
 ROWS = [setting for settings in SETTINGS.values() for setting in settings]
-HEAD = """\
-# Settings
-
-Write a setting as `--set workers=3`, under `scope` in a [check file](check-files.md), or in `settings` of a \
-[test](python-tests.md).
-Most users need only those about [nodes and storage](#nodes-and-storage) and [workloads](#workloads). \
-`clusterproof list` prints them all.
-"""
-TABLE = "| setting | meaning | values | default |\n|---|---|---|---|\n"
-NOTES = {
-    "Nodes and storage": "[Assumed clusters](inputs.md#assumed-clusters) lists what each command assumes. "
-    "`explore` also takes a [range](exploring.md#clusters) for a number, such as `workers=1..3`.",
-    "Workloads": "KIND may be a short name of kubectl, such as `pdb`, and NAME may have its namespace: "
-    "`deploy/shop/web.replicas`. Setting one of a PodDisruptionBudget's two fields removes the other.",
-    "The search of check and explore": "For a system in Python, `--set` takes `timing` and the arguments of the "
-    "function that builds the system.",
-    "Events in check and explore": "`events`, `large_searches` and `undetermined` are not settings. "
-    "Write them at the [top level of a check file](check-files.md#keys).",
-    "Proxies and load balancers": "Each proxy has [its own defaults](request-path.md#delays).",
-    "Node replacement in a drill": "Each provider has its own defaults for [replacing](drill-rules.md#node-replacement)"
-    " and [repairing](inputs.md#lost-nodes) nodes.",
-}
-"""The paragraph below the table of a topic."""
-
-
-def test_the_page_has_every_setting(checkout, request) -> None:
-    """docs/reference/configuration.md has a row for each setting, under its topic."""
-    parts = [HEAD]
-    for topic, settings in SETTINGS.items():
-        rows = (f"| `{each.name}` | {each.meaning} | {each.values} | {each.default} |\n" for each in settings)
-        parts += [f"## {topic}\n", TABLE + "".join(rows)]
-        if topic in NOTES:
-            parts.append(f"{NOTES[topic]}\n")
-    path, text = checkout.root / "docs" / "settings.md", "\n".join(parts)
-
-    assert NOTES.keys() <= SETTINGS.keys()
-    if request.config.getoption("--rewrite-snapshots"):
-        path.write_text(text)
-    assert path.read_text() == text
 
 
 def test_every_setting_is_described() -> None:
@@ -66,6 +28,13 @@ def test_every_setting_is_described() -> None:
 def test_the_lists_that_the_readers_use_are_in_the_table() -> None:
     """A key that is added to a reader's own list needs a row, too."""
     assert {*SIZES, *DRAIN_FLAGS, *TIMES, *node_pools.SETTINGS} - BY_KEY.keys() == set()
+
+
+def test_the_page_has_every_annotation(checkout) -> None:
+    """The table of annotations, which is not generated, has a row for each annotation that is read."""
+    page = (checkout.root / "docs/reference/configuration.md").read_text(encoding="utf-8")
+
+    assert set(re.findall(r"^\| `(clusterproof/[\w-]+)` \|", page, re.MULTILINE)) == KINDS.keys()
 
 
 def test_list_shows_every_setting(capsys: pytest.CaptureFixture[str]) -> None:

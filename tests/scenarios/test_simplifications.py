@@ -3,7 +3,6 @@
 from __future__ import annotations
 
 import json
-import re
 from pathlib import Path
 
 import attrs
@@ -390,10 +389,3 @@ def test_other_nodes_of_the_whole_cluster_are_a_change():
 
     assert cell("rollout --from old.yaml", workload(kind="DaemonSet"), workload("new"))["shown"] == "unchanged"
     assert cell("rollout --from old.yaml", workload(kind="DaemonSet"), THREE_APART)["shown"] == PLAIN
-
-
-def test_the_manual_names_each_limit(checkout):
-    """The table of limits has a row for each code."""
-    rows = re.findall(r"^\| `([a-z-]+)` \|", (checkout.root / "docs/reference/verdicts.md").read_text(), re.MULTILINE)
-
-    assert {each.code for each in LimitKind} <= {*rows}

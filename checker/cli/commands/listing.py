@@ -24,8 +24,8 @@ def run(_options: argparse.Namespace) -> int:
     terminal = Terminal.of(sys.stdout)
     sections = (
         ("Built-in systems: clusterproof prove NAME", [(name, builtins.doc(name)) for name in builtins.names()]),
-        ("Properties of clusters: --property NAME", _properties()),
-        ("Faults of clusters: --fault NAME=N, which happen up to N times", _faults()),
+        ("Properties of clusters: --property NAME", property_rows()),
+        ("Faults of clusters: --fault NAME=N, which happen up to N times", fault_rows()),
         ("What the user of the cluster may do; write it in a check file, as actions: [{drain: NODE}]", _commands()),
         *((f"{topic}: --set KEY=VALUE", [*map(_setting, settings)]) for topic, settings in SETTINGS.items()),
     )
@@ -43,7 +43,8 @@ def run(_options: argparse.Namespace) -> int:
     return 0
 
 
-def _properties() -> list[tuple[str, str]]:
+def property_rows() -> list[tuple[str, str]]:
+    """Each property of clusters with its description. The manual has the same rows."""
     rows = []
     for name, parts in CATALOGUE.items():
         needs = ", ".join(dict.fromkeys(need for part in parts for need in part.needs))
@@ -54,7 +55,8 @@ def _properties() -> list[tuple[str, str]]:
     return rows
 
 
-def _faults() -> list[tuple[str, str]]:
+def fault_rows() -> list[tuple[str, str]]:
+    """The same for faults."""
     rows = []
     for name, action in FAULTS.items():
         default = f" (default: {DEFAULT_FAULTS[name]})" if name in DEFAULT_FAULTS else ""

@@ -1,6 +1,17 @@
 """The clusters that are assumed where the user has described none: the presets `check`, `drill` and `events`.
 
-docs/reference/configuration.md has their table. Stored traces name only what the user gave, so they depend on these defaults.
+Stored traces name only what the user gave, so they depend on these defaults. Nodes get the labels that node selectors,
+affinities, spread constraints and volumes ask for. docs/reference/configuration.md shows this table:
+
+| | `check` and `explore` without events | `prove`, and others with `--event` | `drill` |
+|---|---|---|---|
+| control plane | a tainted node, as in kind | managed | managed |
+| workers | 2 | 2 | 4 |
+| more workers | up to 5, for pods that keep apart | for pods that keep apart or spread | for pods that keep apart |
+| spare workers | none | one in each zone and pool | one |
+| zones | those that pods ask for | up to 3, if pods keep apart or spread over them | 2, or more if pods need them |
+| CPU and memory | 4 cores and 8 GiB, or more until all pods fit | unlimited | unlimited |
+| sized for | all workloads | each group of related workloads, and then all | all workloads |
 """
 
 from __future__ import annotations

@@ -49,7 +49,13 @@ _NUMBER, _SHARE, _DURATION = "a number", "a number, or a share such as `25%`", "
 _ASSUMED, _WRITTEN, _OF_PROVIDER = "assumed by each command", "as in the manifest", "that of the provider"
 
 _NODES = (
-    Setting("workers", _NUMBER, _ASSUMED, "The number of worker nodes."),
+    Setting(
+        "workers",
+        _NUMBER,
+        _ASSUMED,
+        "The number of worker nodes. Of your own nodes, the first ones are taken, and the last is copied if there "
+        "are too few.",
+    ),
     Setting("zones", _NUMBER, _ASSUMED, "The number of zones over which the worker nodes are spread evenly."),
     Setting("node_cpu", "an amount such as `8`", _ASSUMED, "The allocatable CPU of each node."),
     Setting("node_memory", "an amount such as `32Gi`", _ASSUMED, "The allocatable memory of each node."),
@@ -65,7 +71,13 @@ _NODES = (
         f"that of your nodes, or else `{DEFAULT_VERSION}`",
         "The version of Kubernetes that is modelled, and for which charts are rendered.",
     ),
-    Setting(requests.DUMPED_NODES, _SWITCH, "`on`", "With `off`, assumed nodes replace those of a dump or `--live`."),
+    Setting(
+        requests.DUMPED_NODES,
+        _SWITCH,
+        "`on`",
+        "With `off`, or with `--zones`, assumed nodes replace those of a dump or `--live`. A check without events "
+        "takes at most ten dumped nodes, unless you give them with `--nodes`.",
+    ),
     Setting(
         requests.STORAGE_CLASSES,
         "a list such as `default=local,fast=zonal`",
@@ -80,7 +92,11 @@ _FIELDS = {
     "maxUnavailable": (_SHARE, _WRITTEN, "The number of pods that a rolling update or evictions may make unavailable"),
     "minReadySeconds": (_NUMBER, _WRITTEN, "The seconds for which a new pod must be ready to count as available"),
     "partition": (_NUMBER, _WRITTEN, "The lowest ordinal that a rolling update replaces"),
-    "minAvailable": (_SHARE, _WRITTEN, "The number of pods that evictions must leave available"),
+    "minAvailable": (
+        _SHARE,
+        _WRITTEN,
+        "The number of pods that evictions must leave available. It replaces `maxUnavailable`, and vice versa",
+    ),
     "startup": (_DURATION, "the setting `startup`", "The time until the containers of one workload listen"),
     "memory": ("an amount such as `2Gi`", "the PodMetrics of a dump, if any", "The memory that each pod really uses"),
 }
@@ -104,7 +120,8 @@ _SEARCH = (
         "start",
         _one_of(STARTS),
         "`deployed`",
-        "Whether runs begin with running pods in every placement, before `kubectl apply`, or in some placements.",
+        "Whether runs begin with running pods in every placement, before `kubectl apply`, or in some placements. "
+        "Files are applied in the alphabetical order of their paths.",
     ),
     Setting(
         "scheduler",
@@ -153,7 +170,7 @@ _EVENTS = (
 _TIMES = {
     "delay": "How long a proxy or load balancer still sends requests to a target that is no longer ready.",
     "registration": "How long a new pod has to listen before it gets requests.",
-    "health_check": "How long a lost pod or node still gets requests.",
+    "health_check": "How long a lost pod or node still gets requests. AWS annotations for health checks change it.",
 }
 
 
@@ -170,19 +187,27 @@ _REQUESTS = (
         DELAYS,
         _SWITCH,
         "`on` in a drill, or if a time below is set or a property needs it; otherwise `off`",
-        "Whether proxies and load balancers learn late that a pod has come or gone.",
+        "Whether proxies and load balancers learn late that a pod has come or gone. With `off`, a drill reports no "
+        "addresses. Delays multiply the states of a check, so check one application at a time.",
     ),
     Setting(KEEPS_LISTENING, _DURATION, "`0s`", "How long applications accept new connections after SIGTERM."),
     *_of_proxies(),
 )
 
 _REPLACEMENT = (
-    Setting("replacement", _one_of(PROVIDERS), "what the node labels show", "The provider that replaces the nodes."),
+    Setting(
+        "replacement",
+        _one_of(PROVIDERS),
+        "what the node labels show",
+        "The provider that replaces the nodes. A Karpenter NodePool in the files overrides the defaults with its "
+        "budgets and its `terminationGracePeriod`.",
+    ),
     Setting(
         "new_nodes_first",
         _one_of(("all", "each", "none")),
         _OF_PROVIDER,
-        "Which new nodes are ready before an old node is drained. `all` also cordons every old node at once.",
+        "Which new nodes are ready before an old node is drained. `all` also cordons every old node at once. "
+        "Write `none` for a pool without spare nodes.",
     ),
     Setting("nodes_at_a_time", _SHARE, _OF_PROVIDER, "The number of nodes that are drained together."),
     Setting("drain_limit", "a duration, or `none`", _OF_PROVIDER, "The timeout of a drain."),
@@ -192,7 +217,13 @@ _REPLACEMENT = (
         _OF_PROVIDER,
         "Whether the remaining pods are deleted when a drain times out. Otherwise the replacement stops.",
     ),
-    Setting("node_repair", "a duration, or `none`", _OF_PROVIDER, "The time until an unreachable node is replaced."),
+    Setting(
+        "node_repair",
+        "a duration, or `none`",
+        _OF_PROVIDER,
+        "The time until an unreachable node is replaced by one with another name and no local volumes. The defaults "
+        "are the longest documented times, and EKS Auto Mode takes 30 minutes. A lost zone is not repaired.",
+    ),
 )
 
 _PINNED = (

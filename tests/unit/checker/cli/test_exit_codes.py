@@ -183,7 +183,7 @@ def test_an_internal_error_is_one_line_and_4(command: Command, monkeypatch: pyte
     """An internal error is reported in one line with its place, and with a traceback only with --debug."""
     from clusterproof.checker.cli.commands import listing
 
-    monkeypatch.setattr(listing, "_properties", [].pop)
+    monkeypatch.setattr(listing, "property_rows", [].pop)
     short, long = command("list"), command("list", "--debug")
 
     assert (short.code, long.code) == (4, 4)
@@ -199,7 +199,7 @@ def test_ctrl_c_before_the_search_is_3(command: Command, monkeypatch: pytest.Mon
     def interrupt() -> None:
         raise KeyboardInterrupt
 
-    monkeypatch.setattr(listing, "_properties", interrupt)
+    monkeypatch.setattr(listing, "property_rows", interrupt)
 
     assert (command("list").code, command("list").err) == (3, "clusterproof: interrupted\n")
 
