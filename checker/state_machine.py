@@ -2,7 +2,7 @@
 
     Shop = to_state_machine(shop.system)
     TestShop = Shop.TestCase
-    TestShop.settings = settings(max_examples=500)
+    TestShop.settings = settings(TestShop.settings, max_examples=500)
 
 A failure prints the steps as lines of Python. `explore` is much faster for long searches; use this class if you need
 Hypothesis' own settings, profiles, database and reports.
@@ -47,6 +47,11 @@ def to_state_machine(system: System[Any]) -> type[SystemStateMachine]:
 
     Its rules are called `component_action`, take the text of a step as in traces, and choose only possible steps. It
     checks `@always` and `@step` properties and deadlocks; its attribute `not_checked` names the other properties.
+    On a cluster it misses most of what `explore` finds.
+
+    Extend its settings, which keep Hypothesis from complaining about runs without a possible action:
+
+        TestShop.settings = settings(TestShop.settings, max_examples=20)
 
     Raises:
         SpecError: if the system has nothing that can be checked in this way.

@@ -9,6 +9,7 @@ from __future__ import annotations
 from typing import Any
 
 from clusterproof import Claims, Property, StepInfo, always, claim, eventually_always, step
+from clusterproof.docstrings import show_docstrings
 from clusterproof.models.kubernetes.components import apiserver
 from clusterproof.models.kubernetes.components.container_runtime import runs
 from clusterproof.models.kubernetes.state import Cluster, Pod
@@ -110,4 +111,13 @@ CONTROLLER_PROPERTIES: tuple[Property[Any], ...] = (
     at_most_n_creates,
     owned_objects_are_collected,
 )
-"""The properties that every custom controller should keep. Each is `not checked` if the scope lacks its objects."""
+"""The properties that every custom controller should keep. Each is `not checked` if the scope lacks its objects.
+
+- eventually-stable-reconciliation: after the last fault, exactly the wanted pods run, and `converged` stays true.
+- one-converged-state: when the controller has nothing left to do, its pods are right and `converged` is true.
+- no-write-at-a-fixpoint: the controller writes nothing for an object that is already as wanted.
+- at-most-n-creates: the controller creates at most `most_creates` pods for an object.
+- owned-objects-are-collected: the pods of a deleted object disappear; it needs the action `delete-custom-object`.
+"""
+
+show_docstrings(globals(), "CONTROLLER_PROPERTIES")

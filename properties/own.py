@@ -49,7 +49,14 @@ class _PodItems(NamedTuple):
 
 
 class Pod(_PodItems):
-    """A pod that exists in the API server. As a tuple, it is (node, zone, ready, terminating)."""
+    """A pod that exists in the API server. As a tuple, it is (node, zone, ready, terminating).
+
+    Attributes:
+        node, zone: empty until the pod is scheduled.
+        ready: whether it really listens, passes its readiness probe and is not terminating.
+        running: whether its containers really run.
+        revision: the number of its pod template: 1, and 2 after a rollout.
+    """
 
     running: bool = False
     """Whether its containers really run, whatever its status says."""
@@ -66,7 +73,7 @@ class Pod(_PodItems):
 
 
 class Container(NamedTuple):
-    """The containers of one pod, which really run on a machine."""
+    """The containers of one pod, which really run on a machine. `has_pod` is false once the pod is gone."""
 
     node: str
     zone: str
@@ -89,11 +96,17 @@ class _WorkloadItems(NamedTuple):
 
 
 class WorkloadState(_WorkloadItems):
-    """A workload in one state of the cluster. As a tuple, it has only its pods."""
+    """A workload in one state of the cluster. As a tuple, it has only its pods.
+
+    Attributes:
+        pods: each `Pod` in the API server.
+        containers: a `Container` for each pod that really runs.
+        jobs: the `Job` itself, or the Jobs of a CronJob. A Job is applied when the check begins, so set the fault
+            `stop-control-plane` to 0 if it must run. This is empty before that, and after `ttlSecondsAfterFinished`.
+    """
 
     containers: tuple[Container, ...] = ()
     jobs: tuple[Job, ...] = ()
-    """The Job itself, or the Jobs of a CronJob."""
 
     def __new__(
         cls, pods: tuple[Pod, ...], *, containers: tuple[Container, ...] = (), jobs: tuple[Job, ...] = ()
@@ -123,7 +136,7 @@ def about(workload: str) -> Callable[[Property[WorkloadState]], Property[Cluster
             yield claim(queue.ready >= 2, "two servers are ready")
 
     Args:
-        workload: its kind and name, as reports write them.
+        workload: KIND/NAME or, outside the default namespace, KIND/NAMESPACE/NAME.
     """
     if str(workload).partition("/")[0] not in KINDS:
         raise SpecError(f"about({workload!r}): this is no workload.\n  write KIND/NAME with one of {', '.join(KINDS)}")

@@ -1,5 +1,11 @@
 """The pytest plugin: `clusterproof.yaml` and files that end in `.clusterproof.yaml` are tests.
 
+A clusterproof.yaml with sources is drilled, with a test for each Service and event, and `conclusion[drill]` for any
+other failure. With events it is also checked, with tests such as `after-rollout[Deployment/web]`. Another check file
+has a test for each property and object, and one for each mistake. Only the selected tests are searched. UNDETERMINED
+fails unless the file allows it, and so does a file of which nothing was checked. `--junitxml` gets the counterexamples,
+the verdicts and the numbers of states.
+
 pytest loads this module in every project where clusterproof is installed. So it imports the rest only when it finds a
 check file.
 """

@@ -10,20 +10,25 @@ from attrs import field
 
 from clusterproof.checker.request.request import Budget
 from clusterproof.data_classes import frozen
+from clusterproof.docstrings import show_docstrings
 
 FilePath = str | PathLike[str]
 
 
 @frozen
 class Chart:
-    """The folder of a Helm chart, with values. The `helm` on the PATH renders it."""
+    """The folder of a Helm chart, with values. The `helm` on the PATH renders it.
+
+    `values` are nested as in a values file, or have dots as after --set: `{"image.tag": "v2"}`. They win over
+    `values_files`. Helm ignores a misspelt value, unless the chart has a schema. `release` defaults to the chart's
+    name. Outside a git repository, keep the chart and its values files below the folder of the test, or the files in
+    the chart.
+    """
 
     path: FilePath
     values: Mapping[str, Any] = field(factory=dict)
-    """Nested as in a values file, or with dots as after --set: `{"image.tag": "v2"}`. They win over the files."""
     values_files: FilePath | Sequence[FilePath] = field(default=(), kw_only=True)
     release: str = field(default="", kw_only=True)
-    """The name of the release; default: that of the chart."""
     namespace: str = field(default="", kw_only=True)
 
 
@@ -34,7 +39,7 @@ ManifestsArgument = Manifest | Iterable[Manifest]
 
 
 class Fault(TypedDict, total=False):
-    """How often a fault may happen, and whether it is repaired."""
+    """How often a fault may happen, and whether it is repaired: `{"budget": 1, "heals": False}`."""
 
     budget: Budget
     heals: bool
@@ -74,4 +79,9 @@ class _ActionAsValue(_Parameters, total=False):
 
 
 UserAction = _ActionAsKey | _ActionAsValue
-"""`{"drain": "kind-worker"}` as in check files, or `{"action": "drain", "object_name": "kind-worker"}`."""
+"""`{"drain": "kind-worker"}` as in check files, or `{"action": "drain", "object_name": "kind-worker"}`.
+
+The user may take the action at any moment, or never. `clusterproof list` shows all actions.
+"""
+
+show_docstrings(globals(), "UserAction")

@@ -30,6 +30,10 @@ def built_in(name: str) -> Action[...]:
 
         (after,) = built_in("kubelet.start_container").outcomes(c, node, pod).values()
 
+    `outcomes` maps the labels of the choices to the next states, and is empty if the action is not possible. Take `c`
+    from `system.initial_states`, which for a system without events has each placement. No time passes, so for an
+    action that waits for a timer, take a state from `replay`.
+
     Inside another action, `built_in(name).function(c, ...)` does what this one does.
     """
     __tracebackhide__ = True
@@ -73,12 +77,20 @@ def plant(
 
         check(plant(system, replace={"scheduler.bind": bind_anywhere}))
 
+    The built-in actions have deployed the manifests by then, unless the setting `start` is "apply". Make all changes in
+    one call. With events, the faults, their repairs and the user's commands cannot be changed. Only `check` reliably
+    gives a SpecWarning for a replacement that never happens.
+
     Args:
         system: a cluster, with or without events.
-        replace: a function for each action, by its name in traces. It takes the same parameters.
+        replace: a function for each action, by its name in traces. It takes the same parameters, also for objects
+            that do not exist, and keeps the name, fairness and timing. `built_in("kubelet")` names the actions of a
+            component in its error.
         remove: the actions that never happen.
-        add: a further action for each component, such as "kubelet".
-        runs_when: another condition for each component, under which it acts.
+        add: a further action for each component, such as "kubelet". Its parameters need annotations.
+        runs_when: another condition for each component, such as "scheduler", under which it acts. It takes the
+            `Cluster`, and for "kubelet" and "kube-proxy" may also take the `NodeId`. By default, a controller needs the
+            API server, and a kubelet its machine.
 
     Raises:
         UsageError: for a wrong name or function, and for a system that is no cluster or is changed already.

@@ -1,4 +1,7 @@
-"""Shares the seed, the database and the statistics of a random search with Hypothesis, as a `@given` would."""
+"""Shares the seed, the database and the statistics of a random search with Hypothesis, as a `@given` would.
+
+`--hypothesis-show-statistics` prints the counts of a search. `max_examples` has no effect on it.
+"""
 
 from __future__ import annotations
 

@@ -41,22 +41,27 @@ from clusterproof.system import System
 
 @frozen(kw_only=True)
 class Finding:
-    """An outage, an event that never ends, or an error that needs no event."""
+    """An outage, an event that never ends, or an error that needs no event.
+
+    Attributes:
+        event: such as "rollout"; empty if it needs no event.
+        object_name: the Service, the workload or the address, such as "Service/web".
+        code: its cause, as `clusterproof drill --explain CODE` takes it.
+        text: what happens.
+        seconds: how long it lasts; `math.inf` if it does not end by itself.
+        is_stuck: whether the event does not end. An outage in the same event is another finding.
+        is_accepted: whether `accept` covers it.
+        fix: what to change. An outage has that only with `fixes=True`.
+    """
 
     event: str
-    """Such as "rollout"; empty if it needs no event."""
     object_name: str
-    """The Service, the workload or the address, such as "Service/web"."""
     code: str
-    """Its cause, as `clusterproof drill --explain CODE` takes it."""
     text: str
     seconds: float
-    """How long it lasts; `math.inf` if it does not end by itself."""
     is_stuck: bool
-    """Whether the event does not end. An outage in the same event is another finding."""
     is_accepted: bool
     fix: str
-    """What to change. An outage has that only with `fixes=True`."""
 
 
 def drill(

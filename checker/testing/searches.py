@@ -38,6 +38,10 @@ def check(
 ) -> CheckResult:
     """Check a system exhaustively, and fail unless every property that makes a claim is PROVED.
 
+    A mistake in the manifests fails, too. A finding passes if an annotation or the check file of the system accepts it.
+    Caveats and warnings give a SpecWarning. No fix is tried, and the search ends about three seconds after the first
+    counterexample, unless findings are accepted.
+
     Args:
         system: the system to check.
         properties: the names of the properties to check; default: all. A named one that makes no claim fails.
@@ -46,7 +50,8 @@ def check(
         allow_undetermined: whether to accept properties that could not be decided.
         reductions: False searches every state in every order.
         sliced, symmetry, orders: control single reductions; see `check_system`.
-        out: the folder for the traces and pictures of a failure; default: one in pytest's cache.
+        out: the folder for the traces and pictures of a failure; default: that of --clusterproof-out, or one in
+            pytest's cache, or a temporary one. With this argument, it also gets counterexamples.html.
 
     Raises:
         PropertyFailed: with all counterexamples, and also if nothing was checked.
@@ -93,7 +98,8 @@ def explore(
     Args:
         system: the system to search.
         properties: the names of the properties to check; default: all.
-        bounds: seconds, states and depth; default: those of the profile.
+        bounds: seconds, states and depth; default: those of the profile. A fault that no run has tried gives a
+            SpecWarning. Below `@given`, limit the states, which do not depend on the machine's speed.
         examples: the most that Hypothesis draws; with events, the mixes for each group. The time limit still applies.
         profile: "dev", "ci" or "nightly"; default: "ci" if Hypothesis' settings derandomize, as in CI, else "dev".
         seed: the seed of all random choices; default: that of --hypothesis-seed, else 0 for "ci", else a new one.

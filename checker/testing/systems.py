@@ -46,6 +46,9 @@ def system_from(
 
         system_from(manifests=["k8s/"], faults={"crash-node": 1}, beside=__file__)
 
+    `check` and `explore` divide a cluster into groups of workloads. Any other use of the system, and any change to it,
+    builds the whole cluster, which may be too large for a proof.
+
     Args:
         target: a built-in system, a check file, `FILE.py:system` or `module:system`.
         manifests: one or several of: a file, a folder, a text of YAML, an object as a dict, a `Chart`.
@@ -55,7 +58,9 @@ def system_from(
         group: the only objects of the manifests to use, such as `["Deployment/web", "Service/web"]`.
         namespace, nodes, cluster, needs: as in a check file; see docs/reference/configuration.md.
         events: `"all"`, or some such as `["rollout"]`, from which everything must recover; for `check` and `explore`.
+            They replace the default faults. Beside other `properties`, also name "recovery".
         faults: the budget of each fault: `{"crash-node": 1}`, or `{"crash-node": {"budget": 1, "heals": False}}`.
+            Without events, `crash-container` and `stop-control-plane` also happen once each, unless you give them 0.
         actions: the things that the user may do: `[{"scale": "deployment/web", "replicas": [2, 3]}]`.
         settings: further settings, such as `workers`, `zones` and `timing`: the `scope` of a check file.
         properties: built-in ones by name, and your own. One without `@about` is checked on the whole cluster.

@@ -90,19 +90,26 @@ class Scenario:
 
 
 def apply(manifests: GivenManifests) -> Apply:
-    """The user creates or changes objects, one after the other, as `kubectl apply` does."""
+    """The user creates or changes objects, one after the other, as `kubectl apply` does.
+
+    The manifests are a file, a folder, YAML text, a dict, or a list of these. If an object is being deleted, the user
+    waits until it is gone.
+    """
     return Apply(manifests)
 
 
 def edit(target: str, /, **changes: object) -> Edit:
-    """The user changes fields of "Kind/name" or "Kind/namespace/name" with a merge patch, once it exists."""
+    """The user changes fields of "Kind/name" or "Kind/namespace/name" with a merge patch, once it exists.
+
+    With `status={...}`, the step stands in for another controller.
+    """
     if not changes:
         raise SpecError(f'edit("{target}") changes nothing.\n  write e.g. edit("{target}", spec={{"size": 2}})')
     return Edit(target, changes)
 
 
 def delete(target: str, /, *, cascade: Cascade = "background") -> Delete:
-    """The user deletes "Kind/name" or "Kind/namespace/name", once it exists."""
+    """The user deletes "Kind/name" or "Kind/namespace/name", once it exists. `cascade` is as for kubectl."""
     if cascade not in ("background", "foreground", "orphan"):
         raise SpecError(f"delete: there is no cascade={cascade!r}.\n  write background, foreground or orphan")
     return Delete(target, cascade)

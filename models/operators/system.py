@@ -65,9 +65,35 @@ def operator_system(
     without: Sequence[str] = (),
     may_stay: Sequence[str] = (),
 ) -> System[OperatorState]:
-    """A system that runs an operator's own code. docs/guides/check-an-operator.md explains the arguments. Raises SpecError.
+    """Return a system that runs an operator's own code against a model of the API server. Raises SpecError.
 
-    Paths are relative to the file that calls this function, or else to the current folder.
+    Manifests are a file, a folder, YAML text, a dict, or a list of these. Paths are relative to the calling file, or
+    else to the current folder. The operator's own namespace is `default`.
+
+    Args:
+        operator: a file or module with kopf handlers or a function `reconcile`; a list of files, as for `kopf run`;
+            "FILE.py:FUNCTION"; or the function itself, which may be async, and gets `name` and `namespace`.
+        user: the steps `apply`, `edit`, `delete` and `wait`, in order. The user may stop after any of them.
+        crds: your CustomResourceDefinitions. Those that the operator writes at its start count, too. Any other kind
+            gets a permissive definition with a status subresource.
+        existing: the objects at the start, with their status. An owner reference finds its owner by name.
+        kind: the kind that a function reconciles; default: the custom kind that the user applies.
+        owns: kinds whose changes call a function for the owner with `controller: true`, which `owner=` sets.
+        watches: kinds whose changes call a function for every object.
+        cached: by how many events the cache of each of these kinds may lag; True is 1. Lag is no fault.
+        workers: how many objects are handled at the same time; default: 1 for a function, 2 for kopf.
+        outside: stand-ins for services, programs and functions; see `help(clusterproof.operators)`.
+        files: a local file or folder for each path that the operator reads in its container. "<scratch>" is an empty
+            place to write, as is that of `tempfile`. Its contents are not part of the state, and survive a crash.
+        faults: how often crash, lose-request, lose-reply, stale-restart and two-leaders may happen; default: the
+            first three once each. For a function, stale-restart needs `cached`.
+        invariants: functions that return a bool or use `assert`. They get the objects, and in a parameter `outside`
+            the fields of the services. An object outside the namespace of the first step is "Secret/default/db", and
+            one of a custom kind whose name is in use is "Secret.example.com/db".
+        ignore: what the properties ignore: "Namespace", "Secret/backup-*", "Secret/other-namespace/copy",
+            "Database/*.status.attempts"; also global variables, keys of a memo, and local variables of daemons.
+        without: the ids of handlers, daemons and background tasks to leave out.
+        may_stay: objects and fields that are meant to outlast a deletion or an edit. A fault must not change them.
     """
     here = Path(sys._getframe(1).f_globals.get("__file__") or "-").resolve().parent  # noqa: SLF001  # pyright: ignore[reportPrivateUsage]
     scenario = Scenario(
@@ -88,6 +114,11 @@ def operator_system(
         without=without,
         may_stay=may_stay,
     )
+    return _advised_system(scenario, USUAL_FAULTS if faults is None else faults)
+
+
+def _advised_system(scenario: Scenario, faults: Mapping[str, int]) -> System[OperatorState]:
+    """The system of a scenario. An error or an obstacle names all that the scenario lacks."""
     try:
         oracle, assumptions = assembled(scenario)
     except (SpecError, UserCodeError) as error:
@@ -96,7 +127,7 @@ def operator_system(
     obstacle = _obstacle(oracle)
     advised = with_later_advice(as_stop(obstacle), scenario, _trial)
     advised = UnsupportedStep(advised) if isinstance(obstacle, CannotFollowError) else advised
-    return _system(oracle, USUAL_FAULTS if faults is None else faults, scenario.invariants, assumptions, advised)
+    return _system(oracle, faults, scenario.invariants, assumptions, advised)
 
 
 def _trial(scenario: Scenario) -> Trial:

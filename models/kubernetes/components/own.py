@@ -1,7 +1,16 @@
 """The controllers and faults that a test adds to a cluster, and the functions with which they read and change it.
 
 They see the whole cluster, and may name any node or pod. So no reduction may assume without a test that two of these
-are alike, or that two workloads are independent. Source: the project's own; see docs/guides/test-in-pytest.md.
+are alike, or that two workloads are independent.
+A fault that never happens fails the test, and such an action gives a SpecWarning. With events, they act beside each
+event; if they loop while no time passes, `explore` fails without a trace. A process is at its first label when the
+check begins, and takes no part in the deployment unless `start` is "apply". No new pod of a Deployment gets the name in
+its `PodId` variable, but a StatefulSet uses its names again.
+
+A search may need a hundred times the states if a function may depend on the names or the order of pods: if it sorts
+their ids, puts them in a set or a dict, keeps a tuple of them across a label, or uses `try`, `with` or `type`.
+
+Source: the project's own; see docs/guides/model-your-controller.md.
 """
 
 from __future__ import annotations
@@ -114,13 +123,16 @@ def node_is_ready(c: Cluster, node: str) -> bool:
 
 @helper_ignoring(PodId)
 def pod_fits(c: Cluster, pod: PodId, node: str) -> bool:
-    """Whether the scheduler's filters would accept a node now, if the pod had none yet. Raises SpecError."""
+    """Whether the scheduler's filters would accept a node now, if the pod had none yet. Raises SpecError.
+
+    Assumed nodes have room for all pods, unless you give their size, as in `settings={"node_cpu": 4}`.
+    """
     _refuse_missing_pod(c, pod, "pod_fits")
     return scheduler.would_fit(c, pod, _known_node(c, node, "pod_fits"))
 
 
 def zones_of(c: Cluster) -> dict[str, tuple[NodeId, ...]]:
-    """The nodes of each zone. Raises SpecError if no node has a zone."""
+    """The nodes of each zone. `settings={"zones": 2}` makes zone-1 and zone-2. Raises SpecError if there is none."""
     zones = grouped((node.labels[ZONE], n) for n, node in c.scope.nodes.items() if ZONE in node.labels)
     if not zones:
         raise SpecError('zones_of: no node has a zone.\n  add settings={"zones": 2} to system_from')
@@ -129,7 +141,10 @@ def zones_of(c: Cluster) -> dict[str, tuple[NodeId, ...]]:
 
 @helper_ignoring(PodId, lists_ids=True)
 def pods_of(c: Cluster, workload: str) -> tuple[PodId, ...]:
-    """The keys in `c.pods` of a workload such as "Deployment/web", also the terminating ones. Raises SpecError."""
+    """The keys in `c.pods` of a workload such as "Deployment/web", also the terminating ones. Raises SpecError.
+
+    In an action, write `choose(pods_of(...))`. With `pods_of(...)[0]`, equal pods no longer count as one.
+    """
     return tuple(p for p in possible_pods(c.scope, workload) if p in c.pods)
 
 

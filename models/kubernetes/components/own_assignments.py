@@ -1,6 +1,6 @@
 """Refuses the assignments of a test's own action that the built-in components could not work with.
 
-Source: the project's own; see docs/guides/test-in-pytest.md.
+Source: the project's own; see docs/guides/model-your-controller.md.
 """
 
 from __future__ import annotations

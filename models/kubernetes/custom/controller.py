@@ -30,22 +30,33 @@ _WATCHED = tuple(kind.__name__ for kind in watch.KINDS)
 
 @define(eq=False)
 class CustomController:
-    """A controller for the objects of one CustomResourceDefinition."""
+    """A controller for the objects of one CustomResourceDefinition, for `controller_system`.
+
+    Its functions `reconcile` and `converged` may depend only on their `Reconcile`. Its only children are pods, and
+    there are no finalizers. The schema is enforced, except for CEL rules, some formats, and patterns that only Go can
+    read; each verdict lists those. Do not split the writes of real code to fit it, because that can remove its bugs.
+
+    Args:
+        name: its name in traces.
+        crd: the result of `load_crd`.
+        owns: the kinds whose changes queue the owning custom object; only "Pod".
+        watches: the kinds whose changes queue all of the controller's objects, such as "Deployment".
+        pod_template: the template of the pods that it creates, from `load_pod_template`.
+        pods: gives the number of pods that a spec asks for. Each further pod multiplies the states.
+        memory: the fields that the process keeps for each object, with their initial values. A crash resets them.
+        repositories: for a GitOps controller, the local folder for each URL. Its objects must name their folder in
+            `spec.source.repoURL` and `spec.source.path`. It uses `r.documents()`, `r.is_applied(document)` and
+            `r.apply(document)`, as `clusterproof.models.kubernetes.examples.application` does.
+    """
 
     name: str
     crd: CustomResourceDefinition
     owns: Sequence[str] = field(default=(), kw_only=True)
-    """The kinds whose changes queue the owning custom object."""
     watches: Sequence[str] = field(default=(), kw_only=True)
-    """The kinds whose changes queue all of the controller's objects."""
     pod_template: PodTemplate | None = field(default=None, kw_only=True)
-    """The template of the pods that the controller creates."""
     pods: Callable[[Mapping[str, Any]], int] | None = field(default=None, kw_only=True)
-    """Gives the number of pods that a spec asks for."""
     memory: Mapping[str, Value] = field(default=Factory(dict), kw_only=True)
-    """The fields that the process keeps for each object, with their initial values. A crash resets them."""
     repositories: Mapping[str, str | Path] = field(default=Factory(dict), kw_only=True)
-    """The folder for each URL, for a controller that applies the documents of a `source` with `repoURL` and `path`."""
     component: Component = field(init=False)
     _converged: Callable[[Reconcile], bool] | None = field(default=None, init=False)
 

@@ -93,7 +93,7 @@ class Memory(Fields, MutableMapping[str, Value]):
 
 @define
 class Reconcile:
-    """One call of a reconcile function, for one object."""
+    """One call of a reconcile function, for one object. It may write once; that write queues the object again."""
 
     _cluster: Cluster
     _id: CustomObjectId

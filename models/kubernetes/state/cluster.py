@@ -69,7 +69,18 @@ from clusterproof.models.kubernetes.state.workloads import (
 
 @state
 class Cluster:
-    """The complete state of a cluster."""
+    """The complete state of a cluster. Your actions and properties may use these fields; all others are internal.
+
+    - `pods[p]`: `node` (or None), `ready`, `deleting`, `restarts` and `owner`, as the API server has them. Pods have no
+      UID. An owner must have a template for the pod.
+    - `deployments[d]`, `replica_sets[r]`: `replicas`. The model has at least three pods for each written replica, and a
+      larger size is an error. With events, scaling beside an autoscaler needs the setting `autoscaled=by-demand`.
+    - `nodes[n]`: `unschedulable`, and the taint `unreachable_no_execute`. Nodes take no taints of your own.
+    - `machines[n]`: `up` and `link`, for reading only; call `stop_node`.
+    - `containers[p]`: `node`, where the container really is. `del c.containers[p]` removes it.
+
+    An assignment changes only that field, and bypasses the API server.
+    """
 
     scope: ClusterScope
     etcd: Etcd = field(default=Etcd(), display="etcd")

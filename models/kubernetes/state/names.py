@@ -4,8 +4,12 @@ from __future__ import annotations
 
 from typing import NewType
 
+from clusterproof.docstrings import show_docstrings
+
 DeploymentId = NewType("DeploymentId", str)
+"""The key of a Deployment in `Cluster.deployments`, such as `web` or `shop/web`."""
 ReplicaSetId = NewType("ReplicaSetId", str)
+"""The key of a ReplicaSet in `Cluster.replica_sets`. `web-1` is the first one of the Deployment `web`."""
 StatefulSetId = NewType("StatefulSetId", str)
 DaemonSetId = NewType("DaemonSetId", str)
 ControllerRevisionId = NewType("ControllerRevisionId", str)
@@ -16,6 +20,7 @@ JobId = NewType("JobId", str)
 
 CronJobId = NewType("CronJobId", str)
 PodId = NewType("PodId", str)
+"""The key of a pod in `Cluster.pods`, such as `web-a`."""
 ServiceId = NewType("ServiceId", str)
 BudgetId = NewType("BudgetId", str)
 AutoscalerId = NewType("AutoscalerId", str)
@@ -28,6 +33,7 @@ WorkloadId = NewType("WorkloadId", str)
 """A workload of any kind in the manifests, such as Deployment/web."""
 ConfigMapId = NewType("ConfigMapId", str)
 NodeId = NewType("NodeId", str)
+"""The key of a node in `Cluster.nodes` and `Cluster.machines`, such as `kind-worker`."""
 RemovableNodeId = NewType("RemovableNodeId", NodeId)
 """A worker whose Node object the user may delete, or take out of service."""
 
@@ -148,3 +154,6 @@ def pod_name(pod: PodId) -> str:
 def job_name(job: JobId) -> str:
     """The name of a Job, with its namespace unless that is `default`."""
     return job.partition("/")[2]
+
+
+show_docstrings(globals(), "DeploymentId", "NodeId", "PodId", "ReplicaSetId")

@@ -5,6 +5,10 @@
 
 The server invents nothing: the caller gives it new versions, uids, names and times. A request whose answer is not known
 raises NotModelledError. tests/observed/test_api_server.py compares the answers with those of a real server.
+
+It follows Kubernetes 1.34, with these differences. Rare validation rules of built-in kinds are missing, and errors are
+worded differently. Of the CEL rules of a CRD, only `self == oldSelf` is evaluated. Replies have no `managedFields`, and
+pods get no service account or token. The four system namespaces exist but are empty, and there are no nodes.
 """
 
 from __future__ import annotations

@@ -15,7 +15,10 @@ Bodies = list[Body]
 
 
 class ApiError(Exception):
-    """The API server has refused a request. With the status 504, nobody knows whether the request took effect."""
+    """The API server has refused a request. With the status 504, nobody knows whether the request took effect.
+
+    It has the attributes `status`, `reason` and `message`.
+    """
 
     def __init__(self, status: int, reason: str, message: str = "") -> None:
         super().__init__(status, reason, message)

@@ -52,7 +52,9 @@ def test_both_spellings_of_an_action(action: dict[str, Any], name: str) -> None:
 
 def test_the_type_of_actions_has_every_key() -> None:
     """Editors complete exactly the keys that the reader takes."""
-    assert get_args(UserAction)[0].__annotations__.keys() == {*COMMANDS, *PARAMETERS, "budget"}
+    union, _name = get_args(UserAction)  # it is Annotated, to have a docstring
+
+    assert get_args(union)[0].__annotations__.keys() == {*COMMANDS, *PARAMETERS, "budget"}
 
 
 @pytest.mark.parametrize(

@@ -1,6 +1,7 @@
 """Builds the scenarios of both commands from a sequence of choices.
 
 Each list of options begins with the simplest one. An option that stands there several times is likelier.
+A fault that the user names strikes as soon as it is possible after its turn.
 """
 
 from __future__ import annotations

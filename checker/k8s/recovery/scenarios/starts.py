@@ -1,4 +1,7 @@
-"""The placements in which scenarios begin. Most deadlocks need pods that share a worker, which is rare by chance."""
+"""The placements in which scenarios begin. Most deadlocks need pods that share a worker, which is rare by chance.
+
+A placement is a random one, the usual one, that of a dump, one with a crowded worker, or one after an earlier drain.
+"""
 
 from __future__ import annotations
 

@@ -1,4 +1,8 @@
-"""The groups for scenarios: each client with its servers, its certain waits, its webhooks and its written size."""
+"""The groups for scenarios: each client with its servers, its certain waits, its webhooks and its written size.
+
+Guessed waits and the waits of Jobs are not followed. An explicit `dependencies=off` leaves out all waits, but
+`all-pods-restart` still follows circular ones.
+"""
 
 from __future__ import annotations
 
