@@ -1,4 +1,8 @@
-"""Keeps running code from changing any file outside the scratch folder."""
+"""Keeps running code from changing any file outside the scratch folder and `__pycache__`.
+
+The guard is an audit hook. It cannot see a library that writes from C, `os.mkfifo`, `os.mknod`, `os.open` with
+`dir_fd`, or a file that was opened before the check. The scenario and its invariants run outside it.
+"""
 
 from __future__ import annotations
 
