@@ -27,10 +27,10 @@ def commands() -> None:
         title: [name for name in COMMANDS if any(typed.startswith(f"`{option} ") for typed, _ in rows[name])]
         for title, option in SHARED.items()
     }
-    shared = {
-        title: [row for row in rows[names[0]] if all(row in rows[name] for name in names)]
-        for title, names in users.items()
-    }
+    shared: dict[str, list[Row]] = {}
+    for title, names in users.items():
+        earlier = {row for other, common in shared.items() if {*names} <= {*users[other]} for row in common}
+        shared[title] = [row for row in rows[names[0]] if row not in earlier and all(row in rows[n] for n in names)]
     print(f"\n{', '.join(map(_link, COMMANDS))}\n")
     first_command: dict[Row, str] = {}
     for name in COMMANDS:
