@@ -1,22 +1,28 @@
-"""The names of the language; `clusterproof` exports them.
+r"""The names of the language; `clusterproof` exports them.
 
-docs/reference/language.md compares them with TLA+. These are their counterparts in Quint and Stateright:
+These are their counterparts in TLA+, Quint and Stateright:
 
-    here                        Quint                           Stateright
-    a field of a @state class   var x: int                      a field of State
-    an argument of a function   const N: int                    a field of the model
-    System(initial)             action init                     init_states
-    the actions                 any { A, B }                    actions, next_state
-    require(P)                  all { P, ... }                  return None
-    a parameter n: Node         nondet n = Node.oneOf()         an action for each n
-    choose(s.msgs)              nondet m = msgs.oneOf()         Actor::on_msg
-    s.f[a] = e                  f.set(a, e)                     f.insert(a, e)
-    a message of a @state class a record or a sum type          an enum
-    @always                     always(P)                       Property::always
-    @reachable                                                  Property::sometimes
-    @eventually_always          eventually(P), if P stays true  Property::eventually, if P stays true
-    constraint=P                                                within_boundary
-    symmetric=[Node]                                            symmetry()
+    here                         TLA+                           Quint                     Stateright
+    a field of a @state class    VARIABLE x                     var x: int                a field of State
+    an argument of a function    CONSTANT N                     const N: int              a field of the model
+    System(initial)              Init                           action init               init_states
+    the actions                  Next == A \/ B                 any { A, B }              actions, next_state
+    s.x = e; the rest stays      x' = e, UNCHANGED y            x' = e, y' = y            state.x = e
+    require(P)                   a condition in an action       all { P, ... }            return None
+    a parameter n: Node          \E n \in Node: A(n)            nondet n = Node.oneOf()   an action for each n
+    choose(s.msgs)               \E m \in msgs: ...             nondet m = msgs.oneOf()   Actor::on_msg
+    s.f[a] = e                   [f EXCEPT ![a] = e]            f.set(a, e)               f.insert(a, e)
+    S | T, S & T, S - T          S \cup T, S \cap T, S \ T      union, intersect,         methods of BTreeSet
+                                                                exclude
+    S <= T, len(S)               S \subseteq T, Cardinality(S)  subseteq, size            is_subset, len
+    all(...), any(...)           \A x \in S: P, \E x \in S: P   forall, exists            all, any
+    a message of a @state class  [type |-> "ack", n |-> 1]      a record or a sum type    an enum
+    (*q, x), q[0], q[1:]         Append, Head, Tail             append, head, tail        methods of Vec
+    @always                      INVARIANT P                    always(P)                 Property::always
+    @reachable                                                                            Property::sometimes
+    @eventually_always           <>P, if P stays true           eventually(P), likewise   Property::eventually, likewise
+    constraint=P                 CONSTRAINT P                                             within_boundary
+    symmetric=[Node]             SYMMETRY                                                 symmetry()
 """
 
 from clusterproof.action_functions import choose, cover, require, require_change

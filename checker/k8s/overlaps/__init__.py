@@ -6,7 +6,7 @@ code: `proofs.py` and `races.py` use the time that is left, and only add to the 
 
 The entry point is `run.planned_overlaps(request).run(...)`.
 
-The search uses the drill's nodes, quorums and worst placements, and the first moment of each wait. It strikes only
-workers that have pods. One rollout releases an application with all that it needs, and such an application gets no
-proof. `--event` adds a random search of its own, and does not select the pairs.
+The search uses the drill's nodes, quorums and worst placements, and the first moment of each wait. Nodes keep their
+sizes, and it strikes only workers that have pods. One rollout releases an application with all that it needs, and such
+an application gets no proof. `--event` adds a random search of its own, and does not select the pairs.
 """

@@ -3,7 +3,8 @@
 A delay is an upper limit. So a pod that has left the ready endpoints may still get requests, but is not guaranteed to.
 The exception is a node under the policy Local: kube-proxy falls back to its terminating pods (KEP-1669).
 
-Left out: retries, open connections, and failing open.
+Left out: retries, open connections, sending to all targets when none is healthy (failing open), and the time until a
+node becomes healthy.
 
 Sources: kubernetes/ingress-nginx (internal/ingress/controller/endpointslices.go), kubernetes/cloud-provider
 (controllers/service/controller.go), kubernetes-sigs/aws-load-balancer-controller (pkg/backend/endpoint_resolver.go)

@@ -1,4 +1,10 @@
-"""What the pods of an installation need, and which of its objects supply that."""
+"""What the pods of an installation need, and which of its objects supply that.
+
+Pods need the objects that their manifest names, and the Services and Jobs that their init containers and probes wait
+for. A Certificate, ExternalSecret or SealedSecret stands for its Secret. A need is only a guess if it comes from any
+other call in a Job or an init container, or from a script with an `if` or a fallback. It is also a guess if the Service
+exists in time, but its only workload comes later.
+"""
 
 import re
 from collections.abc import Iterator, Sequence
