@@ -100,7 +100,7 @@ class Api:
         return self._request("PATCH", path, changes, MERGE_PATCH)
 
     def patch_status(self, kind: str, name: str, status: Body, namespace: str | None = None) -> Body:
-        """Change fields of the status with a merge patch, through its subresource."""
+        """Change fields of the status with a merge patch, through its subresource. Leave out the key `status`."""
         path = self._kind(kind).path(namespace or self._namespace, name, "status")
         return self._request("PATCH", path, {"status": status}, MERGE_PATCH)
 
