@@ -393,7 +393,7 @@ def _add_explore_options(parser: argparse.ArgumentParser) -> None:
         "--database",
         metavar="DIR",
         default=".hypothesis/examples",
-        help="the folder in which counterexamples are kept and tried first next time, or none",
+        help="the folder in which counterexamples from random runs are kept and tried first next time, or none",
     )
     how.add_argument(
         "--fail-on",
