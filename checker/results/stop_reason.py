@@ -63,6 +63,16 @@ def share_of(limit: StopReason) -> StopReason:
     return limit if isinstance(limit, _Share) else _Share(f"its share of {limit}", limit.by)
 
 
+class _NoTimeForLoops(StopReason):
+    __slots__ = ()
+
+    def with_time_limit(self, limit: StopReason) -> StopReason:
+        """The time after a refutation reaches a search as a bound on seconds, although the user has set none."""
+        if limit.by is StoppedBy.REFUTATION:
+            return StopReason("the search ended early, because it had already found a counterexample")
+        return self
+
+
 class _Quoting(StopReason):
     __slots__ = ("after", "before", "quoted")
     before: str
@@ -91,6 +101,7 @@ FIRST_REFUTATION = StopReason("stopped at the first refutation", StoppedBy.REFUT
 ALL_DECIDED = StopReason("every property is decided", StoppedBy.DECISION)
 USER_ERROR = StopReason("an error", StoppedBy.ERROR)
 NO_TIME = StopReason("no time left", StoppedBy.SECONDS)
+NO_TIME_FOR_LOOPS: StopReason = _NoTimeForLoops("the bound on seconds left no time to look for endless runs")
 
 
 def states_bound(states: int) -> StopReason:

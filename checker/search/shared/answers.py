@@ -14,7 +14,7 @@ from clusterproof.checker.results.reasons import NEVER_GIVEN, NO_CLAIM, Raised, 
 from clusterproof.checker.results.reductions import Reduction
 from clusterproof.checker.results.result import SearchCounts
 from clusterproof.checker.results.statistics import FunctionStatistics
-from clusterproof.checker.results.stop_reason import FIRST_REFUTATION, INTERRUPTED, StopReason
+from clusterproof.checker.results.stop_reason import FIRST_REFUTATION, INTERRUPTED, NO_TIME_FOR_LOOPS, StopReason
 from clusterproof.checker.results.verdict import Verdict
 from clusterproof.checker.search.graphs import liveness
 from clusterproof.checker.search.graphs.stalling import NoTimeLeftError
@@ -31,8 +31,6 @@ from clusterproof.limits import Limit, LimitKind
 from clusterproof.runtime.compiled import Compiled
 from clusterproof.runtime.instances import Instance, PropertyInstance, Step
 from clusterproof.wording import dashed
-
-_NO_TIME_FOR_LOOPS = "the bound on seconds left no time to look for endless runs"
 
 
 @frozen(kw_only=True)
@@ -161,7 +159,7 @@ def answers(search: SearchState, findings: Sequence[Finding], find_loop: FindLoo
             skipped = skipped or FIRST_REFUTATION
         if finding.kind in LIVENESS and finding.error is None and not skipped:
             if search.options.is_late:
-                skipped = _NO_TIME_FOR_LOOPS
+                skipped = NO_TIME_FOR_LOOPS
             else:
                 try:
                     with immediate_interrupts():
@@ -171,7 +169,7 @@ def answers(search: SearchState, findings: Sequence[Finding], find_loop: FindLoo
                 except KeyboardInterrupt:
                     skipped = INTERRUPTED
                 except NoTimeLeftError:
-                    skipped = _NO_TIME_FOR_LOOPS
+                    skipped = NO_TIME_FOR_LOOPS
         answer = _answer(search, finding, loops, growing)
         if answer.verdict is not Verdict.REFUTED and skipped and finding.kind in LIVENESS:
             answer = EngineAnswer(instance=finding.instance, verdict=Verdict.UNDETERMINED, reason=skipped)
