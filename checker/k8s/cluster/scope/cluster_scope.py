@@ -62,7 +62,7 @@ def cluster_scope(request: Request, inputs: Inputs, names: Names | None = None) 
         if name not in FAULTS:
             raise unknown("fault", name, FAULTS, request.place("faults", name))
         if not choice.heals and name not in HEALS:
-            fate = "is always restarted" if name == "kill-process" else "never recovers"
+            fate = "is always restarted" if name == "kill-process" else "has no repair to turn off"
             raise UsageError.at(request.place("faults", name), f"{name} {fate}; leave heals out")
         faults[name] = FaultBudget(budget=choice.in_language, heals=choice.heals)
     flags = {flag: request.choice(flag, "true", "false") == "true" for flag in DRAIN_FLAGS}

@@ -113,7 +113,7 @@ def test_manifests_are_no_check_file(here: Path) -> None:
         ("faults:\n  crash-nod: 1", "check.yaml:2: faults.crash-nod: there is no fault 'crash-nod'; did you mean crash-node?"),
         ("faults:\n  crash-node: often", "check.yaml:2: faults.crash-node: 'often' is not a number of times; write 0, 1, 2... or unbounded"),
         ("faults:\n  crash-node: {budgt: 1}", "check.yaml:2: faults.crash-node.budgt: a fault has no such key; did you mean budget?"),
-        ("faults:\n  crash-node: {heals: false}", "check.yaml:2: faults.crash-node: crash-node never recovers; leave heals out"),
+        ("faults:\n  crash-node: {heals: false}", "check.yaml:2: faults.crash-node: crash-node has no repair to turn off; leave heals out"),
         ("faults:\n  kill-process: {heals: false}", "check.yaml:2: faults.kill-process: kill-process is always restarted; leave heals out"),
         ("bounds: {state: 1}", "check.yaml:1: bounds.state: bounds has no such key; did you mean states?"),
         ("bounds: {states: 0}", "check.yaml:1: bounds.states: '0' is not a bound; write a number above 0, or unbounded"),

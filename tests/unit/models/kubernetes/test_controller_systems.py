@@ -46,6 +46,13 @@ def test_faults_and_actions_that_nobody_knows_are_refused(options, message):
     assert str(caught.value).startswith(message)
 
 
+@pytest.mark.parametrize("properties", [["replicas-converge"], "replicas-converge"])
+def test_the_name_of_a_property_is_refused(properties):
+    """`system_from` takes names, so users try them here, too."""
+    with pytest.raises(SpecError, match="properties takes no names such as 'replicas-converge'; pass CONTROLLER_"):
+        controller_system(controller(), manifests=[], properties=properties)
+
+
 def skips_at_random(r):
     """Reconcile nearly always."""
     if random.random() > 1e-9:
