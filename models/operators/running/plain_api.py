@@ -15,7 +15,10 @@ Bodies = list[Body]
 
 
 class ApiError(Exception):
-    """The API server has refused a request. With the status 504, nobody knows whether the request took effect."""
+    """The API server has refused a request. With the status 504, nobody knows whether the request took effect.
+
+    It has the attributes `status`, `reason` and `message`.
+    """
 
     def __init__(self, status: int, reason: str, message: str = "") -> None:
         super().__init__(status, reason, message)
@@ -97,7 +100,7 @@ class Api:
         return self._request("PATCH", path, changes, MERGE_PATCH)
 
     def patch_status(self, kind: str, name: str, status: Body, namespace: str | None = None) -> Body:
-        """Change fields of the status with a merge patch, through its subresource."""
+        """Change fields of the status with a merge patch, through its subresource. Leave out the key `status`."""
         path = self._kind(kind).path(namespace or self._namespace, name, "status")
         return self._request("PATCH", path, {"status": status}, MERGE_PATCH)
 
