@@ -1,23 +1,32 @@
 """Workloads that are searched with delays in place of their quota get the cells of the joined search."""
 
+import os
 import random
 from collections import Counter
 from pathlib import Path
 
 import pytest
-from hypothesis import strategies as st
+from differential.quota_comparison import (
+    FULL_NODES,
+    JOINED,
+    PRIORITIES,
+    ROOMY_QUOTA,
+    TIGHT_QUOTA,
+    compared,
+    drawn_input,
+)
 from support.harness.commands import run_command, run_on
-from support.harness.effort import for_drawn, minimum
+from support.harness.effort import minimum, seeds
 from support.kubernetes import builder
 from support.kubernetes.builder import HOSTNAME, app, as_text, budget, node, quota, requests, webhook, workload
-from support.kubernetes.recovery import proof_of, systems_of
-from support.kubernetes.small_clusters import OF_SPECS, small
+from support.kubernetes.small_clusters import small
 
 from clusterproof import System, testing
 from clusterproof.checker.k8s.cluster import quota_reach
 from clusterproof.checker.k8s.recovery import proving
 from clusterproof.checker.k8s.recovery.caveats import delaying_quotas
 from clusterproof.checker.k8s.recovery.plan import WorkloadGroup
+from clusterproof.checker.k8s.recovery.room.load import Load
 from clusterproof.checker.k8s.recovery.scenarios.beside_proofs import RunsBesideProofs
 from clusterproof.checker.k8s.recovery.searches import event_search
 from clusterproof.checker.k8s.recovery.searches.quota_replay import QuotaReplay
@@ -26,7 +35,6 @@ from clusterproof.models.kubernetes.one_way_needs import Delay, with_delays, wit
 pytestmark = [pytest.mark.slow, pytest.mark.usefixtures("in_empty_folder")]
 
 PLAIN, BUT, REFUTED = "PROVED", "PROVED, but", "REFUTED"
-JOINED = "--set unreachable_quotas=on"
 API, WEB, ROOMY = workload("api"), workload("web"), quota({"pods": 3})
 PINNED = workload("web", pod={"nodeSelector": {HOSTNAME: "worker-1"}})
 
@@ -70,89 +78,72 @@ def has_quota(system: System) -> bool:
 
 # ---------------------------------------------------------------- the comparison
 
-WORDS = ("pause", "budget", "half", "pinned", "impatient", "tolerant", "init", "port", "spread", "lock")
-
-
-def drawn_input(chance: random.Random) -> tuple[str, str]:
-    """Draw the options and the manifests for two workloads, under a quota and on nodes that may just hold them."""
-    sizes = chance.choice([[1, 1], [1, 1], [2, 1]])
-    kinds = [chance.choice(("deployment", "deployment", "ordered", "parallel")) for _ in sizes]
-    pairs = [*zip(kinds, sizes, strict=True)]
-    words = [" ".join([k, str(n), *chance.sample((*WORDS, *OF_SPECS[k]), chance.randrange(3))]) for k, n in pairs]
-    pods = sum(sizes) + chance.choice((0, max(n if k == "deployment" else 0 for k, n in pairs)))
-    pods -= chance.random() < 0.1
-    limit = quota({"count/pods" if chance.random() < 0.1 else "pods": pods})
-    event = chance.choice(("upgrade", "upgrade", "worker-lost", "rollout", "container-crash"))
-    if chance.random() < 0.5:
-        nodes = [node(f"worker-{n}", size={"cpu": sum(sizes) - 1, "memory": "8Gi"}) for n in (1, 2)]
-        return f"{event} --bound states=5000", small(*(f"{e} large" for e in words), more=(limit, *nodes)).text()
-    return f"{event} {chance.choice(('', '--workers 2'))} --bound states=5000", small(*words, more=(limit,)).text()
-
 
 @pytest.mark.usefixtures("blind")
-def test_drawn_workloads_get_the_cells_of_the_joined_search(searched):
-    """Each cell that the joined search decides has the same word, and many inputs are really divided."""
-    counts = Counter()
+@pytest.mark.parametrize("aim", [ROOMY_QUOTA, TIGHT_QUOTA, PRIORITIES, FULL_NODES])
+def test_drawn_workloads_get_the_cells_of_the_joined_search(aim):
+    """The parts have the cells, the rests and the ends of the joined search, and many inputs are fully compared."""
+    counts, different = Counter(), []
 
-    @for_drawn(16, st.randoms(use_true_random=True).map(drawn_input))
-    def compare(drawn: tuple[str, str]) -> None:
-        options, text = drawn
-        searched.clear()
-        apart = shown(options, text)
-        if not all(map(has_quota, searched)):
-            for own, together in zip(apart, shown(f"{options} {JOINED}", text), strict=True):
-                assert together in (own, "UNDETERMINED")
-                counts[together] += 1
+    def compare(seed: int) -> None:
+        options, objects = drawn_input(random.Random(f"{aim} {seed}"), aim)
+        found = compared(options, objects, aim)
+        print(aim, seed, options, *found)  # noqa: T201  (shown with -s, and after a failure)
+        counts[found.outcome] += 1
+        different.extend([seed] if found.outcome == "different" else [])
 
-    compare()
-    assert counts[PLAIN] >= minimum(8)
-
-
-def rests_of_one(system: System) -> set[tuple]:
-    """Return how the pods of the workload `one` may rest, each time with whether the run may end there."""
-    reduced, found, keys = proof_of(system).reduced, set(), set()
-    rows = [*reduced.compiled.initial_rows()]
-    while rows:
-        if (key := reduced.key(row := rows.pop())) in keys:
-            continue
-        keys.add(key)
-        steps = reduced.steps(row)
-        rows += (each.row for each in steps)
-        if not any(each.instance.urgent for each in steps):
-            c = reduced.compiled.schema.state(row)
-            nodes = {n: (c.machines[n].up, c.nodes[n].unschedulable) for n in c.nodes}
-            pods = sorted(repr((nodes.get(e.node), e.ready, e.deleting)) for p, e in c.pods.items() if "one" in p)
-            found |= {(False, *pods), (all(each.instance.fairness is None for each in steps), *pods)}
-    return found
-
-
-@pytest.mark.parametrize(("event", "start"), [("upgrade", "drain"), ("worker-lost", "crash-node")])
-def test_only_the_delays_give_a_workload_all_its_resting_states(event, start, searched, monkeypatch):
-    """A workload rests and ends under the quota only as it does in its own search, unless that lacks the delays."""
-    cluster = small("deployment 1 pause", "deployment 1 pause", more=(ROOMY,), workers=2)
-    joined = rests_of_one(next(systems_of(cluster, [start])))
-
-    def alone() -> set[tuple]:
-        searched.clear()
-        shown(f"{event} --workers 2", cluster.text())
-        assert not any(map(has_quota, searched))
-        return set().union(*(rests_of_one(each) for each in searched if "one" in each.initial_states[0].deployments))
-
-    assert joined <= alone()
-    monkeypatch.setattr(WorkloadGroup, "quota_delay", lambda *_: Delay.NONE)
-    assert not joined <= alone()
+    if wanted := int(os.environ.get("COMPLETE_CLUSTERS", "0")):
+        while counts["equal"] + counts["different"] < wanted:
+            compare(counts.total())
+    else:
+        for seed in seeds(16):
+            compare(seed)
+    print(aim, counts)  # noqa: T201
+    assert not different
+    assert counts["equal"] >= minimum(4)
 
 
 @pytest.mark.usefixtures("blind")
 @pytest.mark.parametrize(
-    ("event", "hard", "name", "planted"),
-    [("rollout", {"pods": 2}, "_added_by_rollout", lambda _: 0), ("worker-lost", {"count/pods": 3}, "STORED_PODS", "")],
-    ids=["a rollout needs nothing", "stored pods stop counting"],
+    ("event", "pods", "aim"),
+    [("upgrade", 3, ROOMY_QUOTA), ("upgrade", 2, TIGHT_QUOTA), ("worker-lost", 2, TIGHT_QUOTA)],
 )
-def test_a_mistake_in_the_count_gives_a_false_proof(event, hard, name, planted, monkeypatch):
+def test_only_the_delays_give_a_workload_all_its_resting_states(event, pods, aim, monkeypatch):
+    """A workload rests and ends under the quota only as it does in its own search, unless that lacks the delays."""
+    objects = [*(workload(name, builder.pause(5)) for name in ("api", "web")), quota({"pods": pods})]
+    assert compared(f"{event} --workers 2", objects, aim).outcome == "equal"
+    monkeypatch.setattr(WorkloadGroup, "quota_delay", lambda *_: Delay.NONE)
+    assert compared(f"{event} --workers 2", objects, aim).outcome == "different"
+
+
+MISCOUNTS = {
+    "a rollout needs nothing": ("rollout", {"pods": 2}, quota_reach, "_added_by_rollout", lambda _: 0),
+    "a tight quota only delays a rollout": (
+        "rollout",
+        {"pods": 2},
+        delaying_quotas,
+        "_needs_spare_quota",
+        lambda _: False,
+    ),
+    "the replicas need not fit": (
+        "upgrade",
+        {"pods": 1},
+        quota_reach,
+        "_beyond_replicas",
+        lambda *_: (Counter(pods=99), Counter()),
+    ),
+    "stored pods stop counting": ("worker-lost", {"count/pods": 3}, quota_reach, "STORED_PODS", ""),
+}
+"""The event and the quota, and the name that gets a wrong value."""
+
+
+@pytest.mark.usefixtures("blind")
+@pytest.mark.parametrize("mistake", MISCOUNTS)
+def test_a_mistake_in_the_count_gives_a_false_proof(mistake, monkeypatch):
     """The search alone refutes the input, and proves it once the mistake is planted."""
+    event, hard, module, name, planted = MISCOUNTS[mistake]
     assert shown(event, API, WEB, quota(hard)) == [REFUTED, REFUTED]
-    monkeypatch.setattr(quota_reach, name, planted)
+    monkeypatch.setattr(module, name, planted)
     assert shown(event, API, WEB, quota(hard)) == [PLAIN, PLAIN]
 
 
@@ -220,6 +211,35 @@ def test_a_roomy_quota_changes_no_cell(objects, searched):
     """The cells are those without the quota, and no search has it."""
     assert shown("upgrade", *objects) == shown("upgrade", *objects[:-1])
     assert not any(map(has_quota, searched))
+
+
+@pytest.mark.usefixtures("blind")
+def test_only_the_joined_search_finds_a_stranded_first_deployment(monkeypatch):
+    """A neighbour may take the only node of a pinned pod, which no part can find."""
+    objects = TIED, LARGE[0], *nodes_of(1), ROOMY
+    assert REFUTED in shown("container-crash", *objects)
+    monkeypatch.setattr(delaying_quotas, "_may_lack_capacity", lambda _: False)
+    assert sorted(shown("container-crash", *objects)) == [PLAIN, BUT]
+
+
+@pytest.mark.usefixtures("blind")
+def test_a_preemption_between_parts_keeps_the_quota(searched, monkeypatch):
+    """On full nodes, a priority joins both workloads, until counting overlooks who may preempt."""
+    urgent = workload("api", requests(cpu="600m"), pod={"priorityClassName": "system-cluster-critical"})
+    objects = [urgent, workload("web", requests(cpu="600m") | builder.pause(5)), *nodes_of(1), ROOMY]
+    shown("upgrade --bound states=200", *objects)
+    assert {*map(has_quota, searched)} == {True}
+    monkeypatch.setattr(Load, "preempting", frozenset())
+    assert compared("upgrade", objects, PRIORITIES).outcome == "different"
+
+
+@pytest.mark.usefixtures("blind")
+def test_only_late_bindings_give_a_waiting_workload_all_its_resting_states(monkeypatch):
+    """On full nodes, a part without them lacks the pod that waits for its old place."""
+    objects = [*LARGE, *nodes_of(1), ROOMY]
+    assert compared("upgrade", objects, FULL_NODES).outcome == "equal"
+    monkeypatch.setattr(WorkloadGroup, "room_delay", lambda *_: Delay.NONE)
+    assert compared("upgrade", objects, FULL_NODES).outcome == "different"
 
 
 @pytest.mark.usefixtures("blind")
