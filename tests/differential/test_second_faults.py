@@ -7,6 +7,7 @@ from contextlib import suppress
 import pytest
 from hypothesis import strategies as st
 from support.harness.effort import for_drawn, minimum
+from support.kubernetes.builder import as_text, workload
 from support.kubernetes.recovery import proof_of
 from support.kubernetes.second_faults import (
     CRASH,
@@ -29,6 +30,7 @@ from clusterproof.checker.results.verdict import Verdict
 from clusterproof.checker.search.engines import choice
 from clusterproof.checker.search.engines.termination import engine
 from clusterproof.checker.search.engines.termination.reduced_steps import DeclinedError
+from clusterproof.models.kubernetes.recovery.second_faults import SURVIVE
 from clusterproof.models.kubernetes.state import Cluster
 from clusterproof.testing import built_in, plant, system_from
 
@@ -55,21 +57,21 @@ def test_drawn_clusters_lose_no_end():
 
 
 @pytest.mark.parametrize(
-    ("workload", "faults"),
+    ("described", "faults"),
     [("deployment 1", (REBOOT, OUTAGE)), ("parallel 1 pinned", (PARTITION, KILL)), ("deployment 2", (LOST, CRASH))],
 )
-def test_aimed_clusters_lose_no_end(workload, faults):
+def test_aimed_clusters_lose_no_end(described, faults):
     """Every fault is compared in every run, also where the drawn clusters are too large."""
-    assert compared(proof_of(system_under(small(workload, workers=2), *faults)), 20_000).mistakes == {}
+    assert compared(proof_of(system_under(small(described, workers=2), *faults)), 20_000).mistakes == {}
 
 
 @pytest.mark.parametrize("has_shortest_traces", [False, True])
-@pytest.mark.parametrize(("workload", "verdict"), [("deployment 1", Verdict.PROVED), ("parallel 1", Verdict.REFUTED)])
-def test_each_object_gets_the_verdict_of_all_orders(workload, verdict, has_shortest_traces, monkeypatch):
+@pytest.mark.parametrize(("described", "verdict"), [("deployment 1", Verdict.PROVED), ("parallel 1", Verdict.REFUTED)])
+def test_each_object_gets_the_verdict_of_all_orders(described, verdict, has_shortest_traces, monkeypatch):
     """An id that no pod ever gets has no verdict, and the trace of a bad end replays."""
     if not has_shortest_traces:
         monkeypatch.setattr(choice, "_with_shortest_traces", lambda run, *_: run)
-    system = system_under(small(workload, workers=2), LOST, OUTAGE)
+    system = system_under(small(described, workers=2), LOST, OUTAGE)
     reduced, whole = check_system(system), check_system(system, reductions=False)
 
     assert reduced.verdict is verdict
@@ -82,6 +84,18 @@ def test_a_spare_id_is_not_proved():
     of_pods = [each.verdict for each in result.properties if each.key[1].startswith("Pod/")]
 
     assert (of_pods.count(Verdict.PROVED), set(of_pods)) == (1, {Verdict.PROVED, None})
+
+
+def test_a_property_of_one_pod_is_refuted_by_the_general_engines(monkeypatch):
+    """A container cannot read its variables again behind a broken link. No equal or spare id stays undetermined."""
+    monkeypatch.setattr(choice, "_with_shortest_traces", lambda run, *_: run)
+    container, pod = {"envFrom": [{"configMapRef": {"name": "words"}}]}, {"tolerations": [{"operator": "Exists"}]}
+    words = {"apiVersion": "v1", "kind": "ConfigMap", "metadata": {"name": "words"}}
+    manifests = as_text(workload("web", container, pod=pod), words)
+    faults = {OUTAGE: 0, CRASH: 1, PARTITION: {"budget": 1, "heals": False}}
+    system = system_from(manifests=manifests, settings={"workers": 2}, faults=faults, properties=[SURVIVE])
+
+    assert {each.verdict for each in check_system(system).properties} == {Verdict.REFUTED, None}
 
 
 def test_own_and_replaced_actions_keep_the_general_engines():

@@ -10,7 +10,9 @@ first has the same end as a run in which it comes right after that step:
 - A process of a worker is restarted before time passes. So it changes no end which pods share that worker.
 
 The claims of `SURVIVE` about a step concern one container or proxy while the control plane is down. Each state of a
-container is followed by the outage, and the pods move before the control plane starts again.
+container is followed by the outage, and the pods move before the control plane starts again. This relies on the
+built-in kubelet, whose steps for a container depend only on that pod, on its machine, and on whether the API server
+answers. The search lacks other combinations, such as an outage while a returning node still has its taints.
 """
 
 from __future__ import annotations
