@@ -12,7 +12,8 @@ from clusterproof.wording import some_of
 
 def advice_on_faults(asked: Request, request: Request) -> str:
     """The advice for a check without events; empty unless the user has named a fault, and two can happen."""
-    budgets = [*({**DEFAULT_FAULTS, **{name: each.budget for name, each in request.faults.items()}}).values()]
+    budgets = [each.budget for each in request.faults.values()]
+    budgets += (budget for name, budget in DEFAULT_FAULTS.items() if name not in request.faults)
     has_two = "unbounded" in budgets or sum(map(int, budgets)) + len(request.actions) > 1
     return _advice(request, asked) if has_two else ""
 

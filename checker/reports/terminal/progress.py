@@ -90,8 +90,9 @@ class ProgressLine:
 
     def search(self, progress: Progress) -> None:
         """Report the progress of the search."""
-        if self.if_breadth_first and progress.is_breadth_first:
-            self.if_slow, self.if_breadth_first = self.if_breadth_first, ""
+        if self.if_breadth_first and progress.is_breadth_first and work_clock.now() - self.started > PATIENCE_SECONDS:
+            text, self.if_breadth_first = self.if_breadth_first, ""
+            self.advise(text)
         self._name_findings()
         if self._lines_above and self._refuted:
             self._show(self._text_after_refutation())
