@@ -59,12 +59,14 @@ def test_no_sum_ignores_preemption():
     assert (loss["fit"], loss["is_proved_by_sum"]) == (Fit.NO.value, False)
 
 
-def test_an_accepted_workload_excuses_no_other():
-    """One drain waits for both workloads, so one trace refutes both, but each has to be accepted."""
+@pytest.mark.parametrize("joined", ["on", "off"])
+def test_an_accepted_workload_excuses_no_other(joined):
+    """One drain waits for both workloads, so one run refutes both, but each has to be accepted."""
     pinned = {"nodeSelector": {HOSTNAME: "worker-1"}}
     blocked = [each for name in "ab" for each in (workload(name, pod=pinned), budget(name, maxUnavailable=0))]
+    options = f"--accept=PodDisruptionBudget/a:upgrade --set=unreachable_quotas={joined}"
 
-    ran = run_on("check --event=upgrade --accept=PodDisruptionBudget/a:upgrade", *blocked, quota({"pods": 2}))
+    ran = run_on(f"check --event=upgrade {options}", *blocked, quota({"pods": 2}))
 
     assert ran.code == 1
     assert {each["workload"] for each in ran.data["findings"] if not each["accepted"]} == {"Deployment/b"}
@@ -82,6 +84,6 @@ def test_a_blocked_drain_proves_nothing_for_the_neighbour():
     """In one search, the first budget hides whether the drain would end for the other workload."""
     objects = workload(replicas=1), budget(minAvailable=1), workload("api", replicas=1), quota({"pods": 2})
 
-    ran = run_on("check --event=upgrade --workers=2", *objects)
+    ran = run_on("check --event=upgrade --workers=2 --set=unreachable_quotas=on", *objects)
 
     assert (ran.cell("web")["verdict"], ran.cell("api")["verdict"]) == ("REFUTED", "UNDETERMINED")
