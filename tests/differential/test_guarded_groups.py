@@ -158,7 +158,7 @@ def test_a_group_that_exceeds_the_model_leaves_the_others_their_proofs(cells, mo
     large = [workload(name, replicas=200) for name in ("web", "db")]
     monkeypatch.setitem(INPUTS, "quota", ("upgrade", [*large, quota({"pods": 500}), app("far", namespace="other")]))
 
-    found = cells("quota")
+    found = cells("quota", "--set", "unreachable_quotas=on")
 
     assert [each["verdict"] for each in found.values()] == ["UNDETERMINED", "PROVED", "UNDETERMINED"]
     assert "ResourceQuota/team counts their pods" in found["Deployment/web"]["reason"]

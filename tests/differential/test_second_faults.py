@@ -87,7 +87,7 @@ def test_a_spare_id_is_not_proved():
 
 
 def test_a_property_of_one_pod_is_refuted_by_the_general_engines(monkeypatch):
-    """A container cannot read its variables again behind a broken link. No equal or spare id stays undetermined."""
+    """No equal or spare id stays undetermined if a container cannot read its variables behind a broken link."""
     monkeypatch.setattr(choice, "_with_shortest_traces", lambda run, *_: run)
     container, pod = {"envFrom": [{"configMapRef": {"name": "words"}}]}, {"tolerations": [{"operator": "Exists"}]}
     words = {"apiVersion": "v1", "kind": "ConfigMap", "metadata": {"name": "words"}}

@@ -117,7 +117,7 @@ OBSTACLES = {
 
 @pytest.mark.parametrize("why", OBSTACLES)
 def test_pods_that_depend_on_timing_are_declined(why, monkeypatch):
-    """Each cluster has one obstacle. Without it, the search goes on, and still sees a probe that needs the server."""
+    """Without its one obstacle, the search of a cluster goes on, and still sees a probe that needs the server."""
     system = system_under(OBSTACLES[why], LOST, OUTAGE)
     with pytest.raises(DeclinedError, match=why):
         proof_of(system)
