@@ -15,7 +15,7 @@ from differential.dumped_cases import DIRECTORY, dumped_cases
 from differential.excused_clusters import EXCUSED
 from differential.intended import INTENDED, Failure, Results
 from support.harness.commands import run_command
-from support.harness.effort import seeds
+from support.harness.effort import all_if_full, every_fourth, seeds
 from support.kubernetes.drills import without_fixes
 from support.strategies.clusters.drawing import crossed_from
 from support.strategies.clusters.features import FEATURES
@@ -68,7 +68,7 @@ def test_a_drawn_cluster_does_not_pass(seed, tmp_path):
 
 
 @pytest.mark.skipif(not DIRECTORY.is_dir(), reason="needs ../shared/cases")
-@pytest.mark.parametrize("name", CASES or ["none"])
+@pytest.mark.parametrize("name", all_if_full(CASES, always=every_fourth(CASES)) or ["none"])
 def test_a_dump_among_the_cases_does_not_pass(name, tmp_path):
     """The relation holds for a dump, whichever command and event it was written for."""
     found = unintended(CASES[name], EVENTS_OF_CASES, tmp_path)

@@ -11,7 +11,7 @@ from differential.excused_clusters import OTHER_FORMS
 from differential.forms import FORMS, Failing, on_k3s_servers
 from differential.intended import INTENDED, OtherForm
 from support.harness.commands import Ran, run_on
-from support.harness.effort import seeds
+from support.harness.effort import all_if_full, every_fourth, seeds
 from support.kubernetes.drills import without_fixes
 from support.kubernetes.tight_clusters import Asked
 from support.strategies.clusters.drawing import crossed_from
@@ -69,7 +69,7 @@ def drawn_dumps(seed: int) -> Iterator[Asked]:
             yield asked
 
 
-@pytest.mark.parametrize("seed", seeds(48))
+@pytest.mark.parametrize("seed", all_if_full(seeds(48), always=range(4)))
 def test_a_drawn_dump_fails_in_each_form(seed):
     """The relation holds for a cluster with any features, in any state."""
     failing = next(Failing(each, ran) for each in drawn_dumps(seed) if has_failed(ran := checked(each)))
@@ -87,7 +87,7 @@ def test_the_drill_also_fails_on_servers(seed):
 
 
 @pytest.mark.skipif(not DIRECTORY.is_dir(), reason="needs ../shared/cases")
-@pytest.mark.parametrize("name", CASES or ["none"])
+@pytest.mark.parametrize("name", all_if_full(CASES, always=every_fourth(CASES)) or ["none"])
 def test_a_dump_among_the_cases_fails_in_each_form(name):
     """The relation holds for the event that a case was written for."""
     asked = question_of(CASES[name])

@@ -10,6 +10,7 @@ from observed.judge.draw import draw
 from observed.judge.labels import STORED, Cell, Label, passes_wrongly
 from observed.judge.plays import EVENTS
 from support.harness.commands import run_command
+from support.harness.effort import all_if_full, every_fourth
 
 pytestmark = pytest.mark.slow
 
@@ -53,7 +54,10 @@ def test_no_stuck_cell_passes(number: int, tmp_path: Path) -> None:
     assert wrong_passes(number, cells_with(number, Label.STUCK), "search", tmp_path) == {}
 
 
-@pytest.mark.parametrize("number", [n for n in RUN["applications"] if cells_with(n, *HANGING)])
+WITH_HANGING_CELLS = [n for n in RUN["applications"] if cells_with(n, *HANGING)]
+
+
+@pytest.mark.parametrize("number", all_if_full(WITH_HANGING_CELLS, always=every_fourth(WITH_HANGING_CELLS)))
 def test_the_allowance_hides_nothing(number: int, tmp_path: Path) -> None:
     """With `large_searches: simulate`, no stuck cell passes, and one that waited reads `may wait` or worse.
 

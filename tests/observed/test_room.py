@@ -16,6 +16,7 @@ from observed.installation import UNREACHABLE, Installation
 from observed.judge.events import Judge
 from observed.objects import is_ready, owner_of, path_of
 from support.harness.commands import run_command
+from support.harness.effort import all_if_full
 from support.kubernetes import builder
 from support.kubernetes.builder import ZONE, Object
 
@@ -115,10 +116,10 @@ def struck_node(result: Object) -> str | None:
     return next((each["args"][0] for each in steps if each["action"] in ("crash-node", "crash-zone", "drain")), None)
 
 
-@pytest.mark.parametrize("case", CASES.values(), ids=CASES)
-def test_the_cells_predict_what_recovers(judge: Judge, case: Case, tmp_path: Path) -> None:
+@pytest.mark.parametrize("name", all_if_full(CASES, always=("no-gap", "one-gap")))
+def test_the_cells_predict_what_recovers(judge: Judge, name: str, tmp_path: Path) -> None:
     """Just the refuted Deployments lack pods after the event, and all pass if none does."""
-    cluster = judge.installation
+    case, cluster = CASES[name], judge.installation
     build(cluster, *case.apps, zones=case.zones)
     cluster.cordon(*map(cluster.worker, case.cordoned))
     result = check(cluster, case.event, tmp_path)
@@ -133,7 +134,7 @@ def test_the_cells_predict_what_recovers(judge: Judge, case: Case, tmp_path: Pat
 
     assert lacking == set(case.lacking)
     assert verdicts.keys() == {each.name for each in case.apps if not each.namespace}
-    assert {name for name, verdict in verdicts.items() if verdict == "REFUTED"} == lacking
+    assert {each for each, verdict in verdicts.items() if verdict == "REFUTED"} == lacking
     assert lacking or set(verdicts.values()) == {"simulated" if case.zones else "PROVED"}
 
 

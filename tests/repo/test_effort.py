@@ -2,11 +2,22 @@
 
 from __future__ import annotations
 
+from types import SimpleNamespace
+
 import pytest
 from hypothesis import settings
 from hypothesis import strategies as st
 from support.harness.costs import costly_among
-from support.harness.effort import FACTORS, SEED_VARIABLE, for_drawn, minimum, seeds
+from support.harness.effort import (
+    FACTORS,
+    SEED_VARIABLE,
+    all_if_full,
+    every_fourth,
+    for_drawn,
+    minimum,
+    only_if_full,
+    seeds,
+)
 
 
 def examples(full):
@@ -48,6 +59,21 @@ def test_a_full_run_adds_cases_to_the_fixed_quarter(under, draw):
 def test_a_minimum_grows_with_the_draws(under):
     """It leaves a margin for the cases that nobody has seen."""
     assert [under(minimum, profile) for profile in ("ci", "full", "thorough")] == [3, 7, 43]
+
+
+@pytest.mark.parametrize(("profile", "further"), [("dev", ""), ("ci", ""), ("full", "ac"), ("thorough", "ac")])
+def test_listed_cases_wait_for_a_full_run(monkeypatch, profile, further):
+    """The named ones run under every profile, and none runs twice."""
+    monkeypatch.setattr("support.harness.effort.settings", SimpleNamespace(get_current_profile_name=lambda: profile))
+
+    assert only_if_full("a", "c") == tuple(further)
+    assert all_if_full("abcd", always="dbd") == ["d", "b", *further]
+
+
+def test_every_fourth_case_does_not_depend_on_the_order():
+    """It includes the first, so that even a short table keeps a case."""
+    assert every_fourth(range(9)) == every_fourth(reversed(range(9))) == [0, 4, 8]
+    assert every_fourth({"only"}) == ["only"]
 
 
 def test_many_cheap_cases_are_not_costly():

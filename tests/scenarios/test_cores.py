@@ -8,6 +8,7 @@ import sys
 from pathlib import Path
 
 import pytest
+from support.harness.effort import only_if_full
 from support.kubernetes.group_manifests import AWAY_FROM, service, workload
 
 from clusterproof.checker.cli import main
@@ -49,10 +50,11 @@ CHECK = [
     "--property=replicas-converge",
 ]
 EVENTS = ["check", "--workers=2", "--event=container-crash", "--event=upgrade", "--try-fixes=off"]
+DRILL = ["drill", "--event=worker-lost"]
 
 
 @pytest.mark.slow
-@pytest.mark.parametrize("words", [CHECK, [*CHECK, "--stop-at-first"], EVENTS, ["drill", "--event=worker-lost"]])
+@pytest.mark.parametrize("words", [EVENTS, DRILL, *only_if_full(CHECK, [*CHECK, "--stop-at-first"])])
 def test_every_output_is_the_same(words: list[str], tmp_path: Path) -> None:
     """With 1, 2 and 8 cores, a command prints the same and writes the same files."""
     apps = [

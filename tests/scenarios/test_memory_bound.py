@@ -7,7 +7,7 @@ import sys
 from pathlib import Path
 
 import pytest
-from support.harness.effort import only_if_thorough
+from support.harness.effort import only_if_full, only_if_thorough
 
 CELLS = """
 from typing import NewType
@@ -69,7 +69,7 @@ finally:
     [
         ("safety", "learned", 300),
         *only_if_thorough(("safety", "learned", 600)),
-        ("liveness", "learned", 300),
+        *only_if_full(("liveness", "learned", 300)),
         ("safety", "reference", 75),
     ],
 )

@@ -11,6 +11,7 @@ from typing import Any, NewType
 
 import attrs
 import pytest
+from support.harness.effort import all_if_full
 from support.kubernetes.builder import app, workload
 
 from clusterproof import (
@@ -183,7 +184,7 @@ PAIRS = {
 }
 
 
-@pytest.mark.parametrize("name", PAIRS)
+@pytest.mark.parametrize("name", all_if_full(PAIRS, always=("reads before it cordons", "stays cordoned")))
 def test_all_ways_agree(name):
     """A flaw is refuted and its fix proved: with and without reductions, in a copy, and as a plain component."""
     prop, ids, flawed, mended = PAIRS[name]

@@ -5,9 +5,11 @@ from __future__ import annotations
 import json
 import re
 from functools import partial
+from itertools import cycle, product
 from pathlib import Path
 
 import pytest
+from support.harness.effort import all_if_full
 
 from clusterproof import (
     Bounds,
@@ -172,12 +174,13 @@ def paste(call, system):
 
 
 CLUSTERS = (own_property, no_own_code, component, replacement, removal, own_process)
+SYSTEMS = [(specification, False), *product(CLUSTERS, (False, True))]
+WITH_BOTH = [(*system, search) for system in SYSTEMS for search in (check, explore)]
+IN_TURN = [(*system, search) for system, search in zip(SYSTEMS, cycle((check, check, explore, explore)))]
+"""Each system gets one search. The turn changes in pairs, so that both searches run with and without events."""
 
 
-@pytest.mark.parametrize("search", [check, explore])
-@pytest.mark.parametrize(
-    ("build", "events"), [(specification, False), *((each, events) for each in CLUSTERS for events in (False, True))]
-)
+@pytest.mark.parametrize(("build", "events", "search"), all_if_full(WITH_BOTH, always=IN_TURN))
 def test_the_call_fails_on_the_flaw_and_passes_on_the_fix(build, events, search):
     """The printed calls work as they are, and the page shows the pods of a cluster."""
     flawed = build(events, mended=False)

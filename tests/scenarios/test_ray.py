@@ -14,6 +14,7 @@ from pathlib import Path
 import pytest
 from scenarios import ray_nodes
 from support.harness.checkout import copy_package
+from support.harness.effort import only_if_full
 from support.kubernetes.group_manifests import AWAY_FROM, service, workload
 
 pytestmark = [
@@ -169,7 +170,7 @@ def test_a_worker_dies(groups, local):
     assert "3 tasks ran on the cluster" in said
 
 
-@pytest.mark.parametrize("lost", [("busy", "other"), ("head", "busy", "other")])
+@pytest.mark.parametrize("lost", [("head", "busy", "other"), *only_if_full(("busy", "other"))])
 def test_the_cluster_is_lost(groups, local, lost):
     """Without any worker, or without the head, the check says so and does the rest itself."""
     with ray_nodes.started() as nodes:

@@ -12,6 +12,7 @@ from pathlib import Path
 
 import pytest
 from support.harness.commands import run_command
+from support.harness.effort import only_if_full
 from support.harness.resuming import facts_in
 from support.kubernetes.group_manifests import workload
 
@@ -85,12 +86,13 @@ def any_check(kept: Path) -> bool:
 @pytest.mark.parametrize(
     ("words", "seed"),
     [
-        (["check", "cluster.py:safety", "--engine", "learned"], 1),
-        (["check", "cluster.py:liveness", "--engine", "learned"], 2),
-        (["check", "--property", "replicas-converge", "--orders", "all"], 3),
-        ([*GROUPS, "--property", "replicas-converge"], 4),
+        pytest.param(["check", "cluster.py:liveness", "--engine", "learned"], 2, id="liveness"),
+        pytest.param([*GROUPS, "--property", "replicas-converge"], 4, id="groups"),
+        *only_if_full(
+            pytest.param(["check", "cluster.py:safety", "--engine", "learned"], 1, id="safety"),
+            pytest.param(["check", "--property", "replicas-converge", "--orders", "all"], 3, id="cluster"),
+        ),
     ],
-    ids=["safety", "liveness", "cluster", "groups"],
 )
 def test_a_killed_check_is_gone_on_with(words: list[str], seed: int, tmp_path: Path) -> None:
     """A check that is killed several times and resumed has the counts, verdicts and traces of an undisturbed one."""

@@ -1,13 +1,14 @@
-"""How many cases random tests draw, and from which seeds.
+"""How many cases tests run, and from which seeds random tests draw them.
 
-A test names its full number of cases. Every run draws a quarter of them from fixed seeds. The profiles `full` and
-`thorough` add further cases from TEST_SEED. Because they keep the fixed quarter, a test may rely on what occurs in it.
+A random test names its full number of cases. Every run draws a quarter of them from fixed seeds. The profiles `full`
+and `thorough` add further cases from TEST_SEED. Because they keep the fixed quarter, a test may rely on what occurs in
+it. A test with many listed cases may also leave some of them to these two profiles.
 """
 
 from __future__ import annotations
 
 import os
-from collections.abc import Callable
+from collections.abc import Callable, Iterable
 from math import ceil
 from typing import Any
 
@@ -31,6 +32,21 @@ def is_thorough() -> bool:
 def only_if_thorough(*cases: Any) -> tuple[Any, ...]:
     """Return further cases of a claim that other cases test in every run; none unless the run is thorough."""
     return cases if is_thorough() else ()
+
+
+def only_if_full(*cases: Any) -> tuple[Any, ...]:
+    """Return further cases of a claim that other cases test in every run; none unless the run is full or thorough."""
+    return cases if settings.get_current_profile_name() in FACTORS else ()
+
+
+def all_if_full(cases: Iterable[Any], *, always: Iterable[Any]) -> list[Any]:
+    """Return the cases that always run, and the rest of a table only if the run is full or thorough."""
+    return list(dict.fromkeys((*always, *only_if_full(*cases))))
+
+
+def every_fourth(cases: Iterable[Any]) -> list[Any]:
+    """Return the first case and every fourth after it, in sorted order, so that each run chooses the same."""
+    return sorted(cases)[::4]
 
 
 def run_seed() -> int:

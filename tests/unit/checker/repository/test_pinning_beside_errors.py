@@ -8,6 +8,7 @@ from pathlib import Path
 
 import pytest
 from support.harness.commands import run_command
+from support.harness.effort import all_if_full
 from unit.checker.repository.repositories import budget, flux, workload, write
 
 from clusterproof.checker.request.errors import UsageError
@@ -27,22 +28,21 @@ def pinned(files):
     return next(each for name, each in runpy.run_path(str(file)).items() if name.startswith("test_"))
 
 
-@pytest.mark.parametrize(
-    "files",
-    [
-        {"k8s/old.yaml": workload("old", "many")},
-        {"k8s/old.yaml": budget(2, "v1beta1")},
-        {"k8s/old.yaml": "apiVersion: v1\nkind: ["},
-        {"k8s/old.yaml": workload("{{ name }}")},
-        {"clusterproof.yaml": "sources: [k8s, base]", "base/kustomization.yaml": "resources: [gone.yaml]"},
-        {"clusterproof.yaml": "sources: [k8s, {chart: db, repository: 'http://127.0.0.1:1'}]"},
-        {"clusterproof.yaml": "sources: [k8s, {command: 'false'}]"},
-    ],
-    ids=["object", "namesake", "file", "template", "kustomization", "remote chart", "command"],
-)
-def test_it_fails_for_the_flaw_and_passes_once_mended(files):
+UNREADABLE = {
+    "object": {"k8s/old.yaml": workload("old", "many")},
+    "namesake": {"k8s/old.yaml": budget(2, "v1beta1")},
+    "file": {"k8s/old.yaml": "apiVersion: v1\nkind: ["},
+    "template": {"k8s/old.yaml": workload("{{ name }}")},
+    "kustomization": {"clusterproof.yaml": "sources: [k8s, base]", "base/kustomization.yaml": "resources: [gone.yaml]"},
+    "remote chart": {"clusterproof.yaml": "sources: [k8s, {chart: db, repository: 'http://127.0.0.1:1'}]"},
+    "command": {"clusterproof.yaml": "sources: [k8s, {command: 'false'}]"},
+}
+
+
+@pytest.mark.parametrize("name", all_if_full(UNREADABLE, always=("object", "kustomization")))
+def test_it_fails_for_the_flaw_and_passes_once_mended(name):
     """It runs from any folder, and a budget that can no longer be read is no fix."""
-    test = pinned(files)
+    test = pinned(UNREADABLE[name])
 
     with pytest.raises(PropertyFailed, match=r"forbids\s+the\s+eviction"):
         test()
