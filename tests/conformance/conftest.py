@@ -12,20 +12,16 @@ from types import ModuleType
 from typing import Any
 
 import pytest
+from support.harness.shared_folders import conformance_tables
 
 HERE = Path(__file__).resolve().parent
-REPOSITORY = HERE.parents[1]
-DEFAULT_DIRECTORY = REPOSITORY.parent / "shared" / "conformance"
 PACKAGE = "clusterproof_conformance_adapters"
 SCHEMA = "k8s-conformance/v1"
 
 
 def pytest_addoption(parser: pytest.Parser) -> None:
-    """Add the options for the folder of the data and the file of the report."""
+    """Add the option for the file of the report; tests/conftest.py has that for the folder of the data."""
     group = parser.getgroup("conformance")
-    group.addoption(
-        "--conformance-dir", default=None, help=f"folder with the case tables (default {DEFAULT_DIRECTORY})"
-    )
     group.addoption("--conformance-report", default=None, help="write a JSON report to this file")
 
 
@@ -41,19 +37,12 @@ def pytest_generate_tests(metafunc: pytest.Metafunc) -> None:
     """Make one test of each case; without data, make one test that is skipped with the reason."""
     if "case" not in metafunc.fixturenames:
         return
-    directory = _directory(metafunc.config)
-    files = sorted(directory.glob("*.json"))
-    if not files:
-        reason = f"no conformance data in {directory}: pass --conformance-dir DIR"
-        absent = pytest.param(None, None, id="no-data", marks=pytest.mark.skip(reason=reason))
-        metafunc.parametrize(("case", "adapter"), [absent])
+    tables = conformance_tables(metafunc.config)
+    if tables.is_missing():
+        metafunc.parametrize(("case", "adapter"), [pytest.param(None, None, id="no-data", marks=tables.needed)])
         return
+    files = sorted(tables.path.glob(tables.files))
     metafunc.parametrize(("case", "adapter"), [parameters for file in files for parameters in _parameters(file)])
-
-
-def _directory(config: pytest.Config) -> Path:
-    chosen = config.getoption("--conformance-dir", default=None)
-    return Path(chosen) if chosen else DEFAULT_DIRECTORY
 
 
 def _parameters(file: Path) -> list[Any]:

@@ -9,9 +9,8 @@ from itertools import pairwise
 from pathlib import Path
 
 import yaml
+from support.harness.shared_folders import CASES
 from support.kubernetes.tight_clusters import Asked
-
-DIRECTORY = Path(__file__).resolve().parents[3] / "shared" / "cases"
 
 _FILE_OPTIONS = ("-f", "--nodes")
 _POD = re.compile(rb'\bkind"?: *"?Pod(List)?\b')
@@ -22,7 +21,7 @@ _MAX_BYTES = 20_000
 def dumped_cases() -> dict[str, list[str]]:
     """Return the options that give each dump to a command, by a name such as `case:file`."""
     found = {}
-    for expected in sorted(DIRECTORY.glob("*/expected.txt")):
+    for expected in sorted(CASES.path.glob(CASES.files)):
         folder = expected.parent
         for options in _inputs(expected):
             if any(_has_placed_pods(folder / value) for option, value in options if option in _FILE_OPTIONS):
@@ -35,7 +34,7 @@ def dumped_cases() -> dict[str, list[str]]:
 def failing_dumps() -> dict[str, dict[str, str]]:
     """Return the options of each check that must fail for one event, on one small file with Nodes and pods."""
     found = {}
-    for expected in sorted(DIRECTORY.glob("*/expected.txt")):
+    for expected in sorted(CASES.path.glob(CASES.files)):
         lines = (e for e in expected.read_text().splitlines() if e.startswith("check ") and e.endswith(_FAILS))
         for words in (shlex.split(each.partition(" | ")[0]) for each in lines):
             if words.count("-f") != 1 or words.count("--event") != 1 or {"--nodes", "--from", "all"} & {*words}:

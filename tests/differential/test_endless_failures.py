@@ -11,9 +11,10 @@ from pathlib import Path
 from random import Random
 
 import pytest
-from differential.dumped_cases import DIRECTORY, dumped_cases
+from differential.dumped_cases import dumped_cases
 from differential.excused_clusters import EXCUSED
 from differential.intended import INTENDED, Failure, Results
+from support.harness import shared_folders
 from support.harness.commands import run_command
 from support.harness.effort import all_if_full, every_fourth, seeds
 from support.kubernetes.drills import without_fixes
@@ -41,7 +42,7 @@ def passed_failures(cluster: Sequence[str], events: Sequence[str], folder: Path)
     with without_fixes():
         drill = result_of(folder, "drill", *cluster, "--placements=0", *(f"--event={each}" for each in events))
     if drill["exit_code"] == 2:
-        assert any(str(DIRECTORY) in each for each in cluster), "only a case may be damaged on purpose"
+        assert any(str(shared_folders.CASES.path) in each for each in cluster), "only a case may be damaged on purpose"
         pytest.skip("the drill refuses this dump")
     bounds = f"--bound=states={MAX_STATES}", "--bound=seconds=1000000"
     for event in (each for each in events if Results(drill, None, each).failures):
@@ -67,7 +68,7 @@ def test_a_drawn_cluster_does_not_pass(seed, tmp_path):
     assert not found, f"{found} in {' '.join(cluster)}"
 
 
-@pytest.mark.skipif(not DIRECTORY.is_dir(), reason="needs ../shared/cases")
+@shared_folders.CASES.needed
 @pytest.mark.parametrize("name", all_if_full(CASES, always=every_fourth(CASES)) or ["none"])
 def test_a_dump_among_the_cases_does_not_pass(name, tmp_path):
     """The relation holds for a dump, whichever command and event it was written for."""

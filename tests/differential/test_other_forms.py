@@ -6,10 +6,11 @@ from collections.abc import Iterator
 from random import Random
 
 import pytest
-from differential.dumped_cases import DIRECTORY, failing_dumps, question_of
+from differential.dumped_cases import failing_dumps, question_of
 from differential.excused_clusters import OTHER_FORMS
 from differential.forms import FORMS, Failing, on_k3s_servers
 from differential.intended import INTENDED, OtherForm
+from support.harness import shared_folders
 from support.harness.commands import Ran, run_on
 from support.harness.effort import all_if_full, every_fourth, seeds
 from support.kubernetes.drills import without_fixes
@@ -86,7 +87,7 @@ def test_the_drill_also_fails_on_servers(seed):
     assert [drilled(each).code for each in on_k3s_servers(failing)] == [1]
 
 
-@pytest.mark.skipif(not DIRECTORY.is_dir(), reason="needs ../shared/cases")
+@shared_folders.CASES.needed
 @pytest.mark.parametrize("name", all_if_full(CASES, always=every_fourth(CASES)) or ["none"])
 def test_a_dump_among_the_cases_fails_in_each_form(name):
     """The relation holds for the event that a case was written for."""

@@ -10,10 +10,10 @@ from typing import Any
 import pytest
 from support.harness.commands import run_command
 from support.harness.effort import only_if_thorough
+from support.harness.shared_folders import MANIFESTS
 
 from clusterproof.checker.cli import main
 
-MANIFESTS = Path(__file__).resolve().parents[3] / "shared" / "inputs" / "manifests"
 SHORT = ("--seed", "1", "--examples", "20", "--steps", "30")
 STORE = '''
 """A store with shelves, of which one too many can be emptied."""
@@ -224,15 +224,14 @@ def test_a_cluster_loses_its_worker() -> None:
     assert min(len(trace["states"]) for trace in traces(ran.data)) == 2
 
 
+@MANIFESTS.needed
 @pytest.mark.parametrize("project", ["online-boutique", *only_if_thorough("guestbook", "kube-prometheus")])
 @pytest.mark.slow
 def test_large_manifests_are_explored_in_time(project: str) -> None:
     """Real manifests of any size give a result soon after the bound on seconds."""
-    if not MANIFESTS.is_dir():
-        pytest.skip("needs the collection of real manifests, and it is not there")
     began = time.monotonic()
     ran = run_command(
-        *EXPLORE, "-f", str(MANIFESTS / project), "--bound", "seconds=20", "--examples", "3", "--seed", "1"
+        *EXPLORE, "-f", str(MANIFESTS.path / project), "--bound", "seconds=20", "--examples", "3", "--seed", "1"
     )
 
     assert time.monotonic() - began < 60

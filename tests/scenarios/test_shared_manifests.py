@@ -6,16 +6,18 @@ import csv
 import json
 import re
 from functools import cache
-from pathlib import Path
 
 import pytest
 from support.harness.effort import only_if_thorough
+from support.harness.shared_folders import MANIFESTS
 
 from clusterproof.checker.cli import main
 from clusterproof.models.kubernetes.manifests import ManifestError, load_manifests
 from clusterproof.models.kubernetes.topology import load_topology
 
-DIRECTORY = Path(__file__).resolve().parents[3] / "shared" / "inputs" / "manifests"
+pytestmark = MANIFESTS.needed
+
+DIRECTORY = MANIFESTS.path
 INDEX = DIRECTORY / "index.csv"
 ROWS = INDEX.read_text(encoding="utf-8").splitlines() if INDEX.is_file() else []
 FILES = [row["file"] for row in csv.DictReader(ROWS)]
@@ -42,12 +44,6 @@ LOADED = {
     "sock-shop/deploy__kubernetes__complete-demo.yaml": (14, 14, 0),
 }
 """Large files -> the numbers of Deployments, Services and other objects."""
-
-
-@pytest.fixture(autouse=True)
-def _needs_inputs():
-    if not FILES:
-        pytest.skip(f"needs the collection of real manifests, and {INDEX.name} is not there")
 
 
 def read(file: str):

@@ -10,6 +10,7 @@ from pathlib import Path
 
 import pytest
 from support.harness.commands import run_command, run_on
+from support.harness.shared_folders import PLANTED_FLAWS
 from support.kubernetes.builder import (
     HOSTNAME,
     READY,
@@ -46,7 +47,6 @@ PINNED = {"nodeSelector": {HOSTNAME: "n2"}}
 SPREAD = spread(nodeTaintsPolicy="Honor")
 NODES = workers(4000, 4000)
 EXPLORE = "explore --seed 0 --bound seconds=100000 --database none"
-BENCHMARK = Path(__file__).resolve().parents[3] / "shared/reference/an-explorer-that-finds/inputs"
 
 
 def result_of(words: str, *objects) -> dict:
@@ -249,19 +249,20 @@ def test_examples_and_statistics_in_pytest():
         explore(system, examples=0)
 
 
-@pytest.mark.skipif(not BENCHMARK.is_dir(), reason="the inputs of the benchmark are not beside the checkout")
+@PLANTED_FLAWS.needed
 @pytest.mark.parametrize(
     "name",
     ["rollout-during-a-drain-takes-the-quota", "webhook-guards-itself-in-a-rollout", "rollout-after-a-lost-worker"],
 )
 def test_a_part_of_the_benchmark(name):
     """A fixed number of examples tells the flaw from its twin."""
-    lines = (BENCHMARK / name / "case.txt").read_text().splitlines()
+    folder = PLANTED_FLAWS.path / name
+    lines = (folder / "case.txt").read_text().splitlines()
     case = dict(each.split(": ", 1) for each in lines if not each.startswith("#"))
 
     def shows_the_flaw(twin: str) -> bool:
         _, file, options = case[twin].split(maxsplit=2)
-        table = result_of(f"{EXPLORE} --examples 50 {options}", (BENCHMARK / name / file).read_text())["table"]
+        table = result_of(f"{EXPLORE} --examples 50 {options}", (folder / file).read_text())["table"]
         return not {"REFUTED", case.get("enough")}.isdisjoint(table.values())
 
     assert (shows_the_flaw("flawed"), shows_the_flaw("healthy")) == (True, False)
