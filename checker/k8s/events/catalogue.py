@@ -255,8 +255,11 @@ CHANGE = Event(
 BY_NAME: Mapping[str, Event] = {event.name: event for event in (*EVENTS, CHANGE)}
 CHECKED_EVENTS: Mapping[str, Event] = {event.name: event for event in EVENTS if event.starts}
 """The events of `check` and `explore`."""
-EVENTS_OF_ALL = tuple(name for name, event in CHECKED_EVENTS.items() if event.kind is not Kind.ZONE_LOSS)
-"""Those for which `all` stands. The loss of a zone needs described nodes, and is never proved."""
+EVENTS_OF_ALL = ("rollout", "container-crash", "upgrade", "worker-lost", "control-plane-away", "all-pods-restart")
+"""Those for which `all` stands. The loss of a zone needs described nodes, and is never proved.
+
+They are listed by name, because plain `prove` checks them: a further one could fail manifests that pass today.
+"""
 
 
 def with_place(events: Sequence[Event], nodes: Sequence[str], zone: str, zones: int) -> Sequence[Event]:

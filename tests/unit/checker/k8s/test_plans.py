@@ -2,6 +2,9 @@
 
 from __future__ import annotations
 
+import runpy
+from pathlib import Path
+
 import pytest
 from support.kubernetes.builder import (
     ZONE,
@@ -26,6 +29,7 @@ from support.kubernetes.builder import (
 from support.kubernetes.plans import subject_of
 from support.kubernetes.tight_clusters import worker, workers
 
+from clusterproof.checker.k8s.events import catalogue
 from clusterproof.checker.k8s.recovery.caveats.simplifications import Cover
 
 SHARED_LABEL = {"ring": "one"}
@@ -129,6 +133,20 @@ def test_all_asks_for_each_way_in_which_an_event_happens():
         ("worker-lost", "reboot-node"),
         ("control-plane-away", "stop-control-plane"),
     ]
+
+
+def test_a_new_event_does_not_join_all(tmp_path):
+    """Plain `prove` keeps its released events, also after docs/extending.md was followed to add one."""
+    released = ("rollout", "container-crash", "upgrade", "worker-lost", "control-plane-away", "all-pods-restart")
+    head = "EVENTS: tuple[Event, ...] = ("
+    entry = "Event(name='new', kind=Kind.CRASH, heading=('', 'new'), says='', scripts=list, starts=('kill-process',)),"
+    source = Path(catalogue.__file__).read_text(encoding="utf-8")
+    (tmp_path / "extended.py").write_text(source.replace(head, head + entry), encoding="utf-8")
+
+    extended = runpy.run_path(str(tmp_path / "extended.py"))
+
+    assert {"new", *released} <= extended["CHECKED_EVENTS"].keys()
+    assert extended["EVENTS_OF_ALL"] == catalogue.EVENTS_OF_ALL == released
 
 
 def test_only_workloads_that_roll_out_are_asked_about_a_rollout():
