@@ -1,4 +1,4 @@
-"""The kubelet of the model does what kubelet 1.34.3 did. What was seen stands here, so CI needs no recordings."""
+"""The kubelet of the model does what kubelet 1.34.3 did in the recordings of `real_kubelet/`."""
 
 from __future__ import annotations
 
@@ -16,7 +16,7 @@ from clusterproof.testing import system_from
 
 pytestmark = pytest.mark.slow
 
-RECORDINGS = Path(__file__).resolve().parents[3] / "shared" / "reference" / "real-kubelet" / "recordings"
+RECORDINGS = Path(__file__).parent / "real_kubelet" / "recordings"
 WORKER = "kind-worker"
 FAULTS = ("stop-control-plane", "crash-container", "kill-process", "reboot-node", "partition-node", "stop-registry")
 STORES = (
@@ -87,8 +87,6 @@ class Node:
 
 
 def recording(name):
-    if not RECORDINGS.is_dir():
-        pytest.skip(f"there are no recordings of a kubelet in {RECORDINGS}")
     return (RECORDINGS / f"{name}.txt").read_text()
 
 
