@@ -7,7 +7,7 @@ from collections import Counter
 from pathlib import Path
 
 import pytest
-from support.harness.commands import run_command
+from support.harness.commands import Ran, run_command
 from support.kubernetes.group_manifests import AWAY_FROM, service, workload
 
 from clusterproof.checker.cli import main
@@ -21,11 +21,18 @@ CANNOT = workload("cannot", replicas=3, spec=AWAY_FROM.format("cannot"))
 
 
 CHECK = ("check", "--try-fixes=off", "--json=run.json")
+SMALL_SEARCH = ("--bound=states=1000", "--cores=1")
+"""It is enough for one workload, but not for six together."""
 
 
 def write(*documents: str) -> None:
     """Write manifests into k8s.yaml."""
     Path("k8s.yaml").write_text("---\n".join(documents))
+
+
+def convergence(ran: Ran) -> Counter[str]:
+    """Count the verdicts of `replicas-converge`."""
+    return Counter(one["verdict"] for one in ran.data["properties"] if one["name"] == "replicas-converge")
 
 
 def test_more_placements_than_can_be_listed() -> None:
@@ -140,6 +147,22 @@ def test_room_that_somebody_else_may_take(action: str, verdict: str) -> None:
     assert {one["verdict"] for one in data["properties"]} == {verdict}
     if verdict == "UNDETERMINED":
         assert "a workload may take another one's resources on a node" in data["properties"][0]["reason"]
+
+
+def test_workloads_that_fit_only_on_several_nodes() -> None:
+    """Six pods of 700m are proved separately on two nodes of four cores, because the last one always finds room."""
+    write(*(workload(f"w{n}", cpu="700m") for n in range(6)))
+    ran = run_command(*CHECK, "-f", "k8s.yaml", *SMALL_SEARCH)
+
+    assert (ran.code, convergence(ran)) == (0, {"PROVED": 6})
+
+
+def test_workloads_that_fit_only_one_by_one() -> None:
+    """Each of six pods of 1500m fits on a node of four cores, but on two such nodes any of them may stay Pending."""
+    write(*(workload(f"w{n}", cpu="1500m") for n in range(6)))
+    ran = run_command(*CHECK, "-f", "k8s.yaml", *SMALL_SEARCH, "--set=node_cpu=4", "--workers=2")
+
+    assert (ran.code, convergence(ran)) == (1, {"REFUTED": 6})
 
 
 def test_what_compares_all_objects_is_asked_of_all() -> None:

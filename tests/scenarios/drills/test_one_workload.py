@@ -240,6 +240,24 @@ def test_fixes_in_use_are_kept() -> None:
     assert (found.code, "kustomization.yaml exists" in found.err) == (2, True)
 
 
+@pytest.mark.parametrize("name", ["kustomization.yml", "Kustomization"])
+def test_no_component_beside_a_kustomization_of_another_name(name: str) -> None:
+    """Nothing is written into the user's folder, because kustomize refuses a folder with two kustomizations."""
+    found = drill(CRASH, app(), options="--twice web --write-fixes .", files={name: "resources: [all.yaml]"})
+
+    assert (found.code, found.files.keys()) == (2, {name, "all.yaml", "nodes"})
+
+
+@pytest.mark.slow
+def test_a_component_below_a_kustomization_of_another_name() -> None:
+    """Only the folder of the component must be free of kustomizations."""
+    files = {"kustomization.yml": "resources: [all.yaml]"}
+
+    found = drill(CRASH, app(), options="--twice web --write-fixes fixes", files=files)
+
+    assert (found.code, "fixes/kustomization.yaml" in found.files) == (1, True)
+
+
 @pytest.mark.parametrize(
     ("options", "says"),
     [

@@ -7,6 +7,7 @@ from typing import Any
 import pytest
 from support.kubernetes.builder import (
     NO_PROBE,
+    ZONE,
     apart,
     app,
     autoscaler,
@@ -17,6 +18,7 @@ from support.kubernetes.builder import (
     limit_range,
     mounts,
     node,
+    on_nodes,
     postgres,
     quota,
     requests,
@@ -58,6 +60,19 @@ def test_small_nodes_beside_ample_capacity() -> None:
     found = drill_cells("rollout", app("web", requests(cpu=2), replicas=2, pod=apart()), *map(app, "opq"), nodes=nodes)
 
     assert found.cell()["outcome"] == "unfinished"
+
+
+@pytest.mark.slow
+@pytest.mark.parametrize(("cpu", "outcome", "code"), [(1, "never", "same-node"), (3, "ok", "partial-recovery")])
+def test_only_pods_that_fit_together_share_a_node(cpu: int, outcome: str, code: str) -> None:
+    """A drain cannot move two pods of three cores onto one node of four, so the loss of a node takes at most one."""
+    db = workload("db", requests(cpu=cpu), kind="StatefulSet", replicas=2, pod=on_nodes({ZONE: ["zone-1"]}))
+    web = app("web", requests(cpu="250m"), replicas=2)
+
+    found = drill_cells("worker-lost-after-upgrade", db, web, options=f"{workers(4, zones=2)} --set=node_cpu=4")
+
+    assert found.cell("StatefulSet/db")["outcome"] == outcome
+    assert [each["code"] for each in found.data["causes"] if each["workload"] == "StatefulSet/db"] == [code]
 
 
 # ---------------------------------------------------------------- volumes and quorums
