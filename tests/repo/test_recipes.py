@@ -10,9 +10,9 @@ from pathlib import Path
 
 import pytest
 import yaml
-from repo.test_workflow import shell, stub
 from support.harness.checkout import Checkout
 from support.harness.effort import all_if_full
+from support.harness.runner import shell, stub
 from support.kubernetes.builder import app
 
 pytestmark = pytest.mark.slow

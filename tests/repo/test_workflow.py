@@ -3,12 +3,9 @@
 from __future__ import annotations
 
 import json
-import os
 import runpy
 import shlex
 import shutil
-import subprocess
-import sys
 from pathlib import Path
 from typing import Any
 
@@ -17,6 +14,7 @@ import pytest
 import yaml
 from click.testing import CliRunner
 from support.harness.checkout import Checkout
+from support.harness.runner import shell, stub
 from support.kubernetes.builder import app, as_text, budget
 
 from clusterproof.checker.cli import main
@@ -107,24 +105,6 @@ def test_little_else_is_used(checkout: Checkout) -> None:
     foreign = {each.partition("@")[0] for each in used} - USED
 
     assert foreign == {"OWNER/clusterproof"}
-
-
-def shell(script: str, folder: Path, **variables: str) -> subprocess.CompletedProcess[str]:
-    """Run a script as a runner does, with this Python as the action's, and with the programs of `stub`."""
-    stub(folder, "clusterproof/bin/python", f'exec "{sys.executable}" "$@"')
-    (folder / "clusterproof/environment").touch()
-    stub(folder, "bin/clusterproof", f'exec "{sys.executable}" -P -m clusterproof "$@"')
-    files = {name: str(folder / name) for name in ("GITHUB_OUTPUT", "GITHUB_STEP_SUMMARY")}
-    own = {"RUNNER_TEMP": str(folder), "PATH": f"{folder}/bin:{os.environ['PATH']}", "GITHUB_BASE_REF": "", **files}
-    words, environment = ["bash", "-e", "-o", "pipefail", "-c", script], {**os.environ, **own, **variables}
-    return subprocess.run(words, env=environment, cwd=folder, capture_output=True, text=True, check=False, timeout=300)
-
-
-def stub(folder: Path, name: str, script: str) -> None:
-    """Write a program."""
-    (folder / name).parent.mkdir(parents=True, exist_ok=True)
-    (folder / name).write_text(f"#!/bin/sh\n{script}\n")
-    (folder / name).chmod(0o755)
 
 
 def action_script(checkout: Checkout, name: str) -> str:

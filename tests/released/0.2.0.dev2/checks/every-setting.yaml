@@ -1,0 +1,43 @@
+# Every setting that is new in 0.2.0.dev2.
+manifests: ../manifests/shop.yaml
+drill: {events: [node-replacement], accept: ["any<=for good"], once: [Deployment/cart]}
+scope:
+  workers: 2
+  zones: 2
+  control_plane: managed
+  node_cpu: 4
+  node_memory: 16Gi
+  delays: on
+  dependencies: on
+  keeps_listening: 10s
+  replacement: eks
+  new_nodes_first: each
+  nodes_at_a_time: 50%
+  drain_limit: 15m
+  force_drain: true
+  kube-proxy.delay: 7s
+  ingress-nginx.delay: 7s
+  ingress-nginx.registration: 7s
+  ingress-nginx.health_check: 7s
+  other-proxy.delay: 7s
+  other-proxy.registration: 7s
+  other-proxy.health_check: 7s
+  aws-alb-ip.delay: 7s
+  aws-alb-ip.registration: 7s
+  aws-alb-ip.health_check: 7s
+  aws-nlb-ip.delay: 7s
+  aws-nlb-ip.registration: 7s
+  aws-nlb-ip.health_check: 7s
+  gke-neg.delay: 7s
+  gke-neg.registration: 7s
+  gke-neg.health_check: 7s
+  aws-alb-instance.delay: 7s
+  aws-alb-instance.health_check: 7s
+  aws-nlb-instance.delay: 7s
+  aws-nlb-instance.health_check: 7s
+  gke-ingress-instance.delay: 7s
+  gke-ingress-instance.health_check: 7s
+  gke-load-balancer.delay: 7s
+  gke-load-balancer.health_check: 7s
+  other-load-balancer.delay: 7s
+  other-load-balancer.health_check: 7s
