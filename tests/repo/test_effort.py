@@ -7,7 +7,7 @@ from types import SimpleNamespace
 import pytest
 from hypothesis import settings
 from hypothesis import strategies as st
-from support.harness.costs import costly_among
+from support.harness.costs import costly_among, renewed
 from support.harness.effort import (
     FACTORS,
     SEED_VARIABLE,
@@ -81,3 +81,11 @@ def test_many_cheap_cases_are_not_costly():
     seconds = {"dearest": 40.0, "dear": 6.0, **{f"table[{number}]": 1.0 for number in range(10)}}
 
     assert costly_among(seconds) == {"dearest": 40.0, "dear": 6.0}
+
+
+def test_a_run_renews_the_costs_of_its_own_files():
+    """It keeps those of another file, and drops those of a file that is gone."""
+    own, other = "tests/repo/test_effort.py", "tests/repo/test_tidy.py"
+    earlier = {f"{own}::renamed": 1.0, f"{other}::kept": 2.0, "tests/repo/test_gone.py::dropped": 3.0}
+
+    assert renewed(earlier, {f"{own}::new[1]": 4.0}) == {f"{other}::kept": 2.0, f"{own}::new": 4.0}

@@ -13,7 +13,7 @@ from pathlib import Path
 import pytest
 
 FILE = Path(__file__).parents[2] / "costly.txt"
-HEAD = "# CPU seconds of the tests that `.ci/run quick` leaves out. To renew: pytest -n auto -m slow --rewrite-costs"
+HEAD = "# CPU seconds of the tests that `.ci/run quick` leaves out. To renew: .ci/run costs"
 
 CHEAP_SHARE = 0.25
 """The cheapest tests that together take this share of the time are not costly. A share suits any speed of machine."""
@@ -22,6 +22,11 @@ CHEAP_SHARE = 0.25
 def function_of(node_id: str) -> str:
     """Return the name of a test without the parameters of its case."""
     return node_id.partition("[")[0]
+
+
+def file_of(node_id: str) -> str:
+    """Return the file of a test, as seen from the root of the checkout."""
+    return node_id.partition("::")[0]
 
 
 def recorded_costs() -> dict[str, float]:
@@ -41,6 +46,16 @@ def costly_among(seconds: Mapping[str, float]) -> dict[str, float]:
         if left < 0:
             costly[name] = totals[name]
     return costly
+
+
+def renewed(earlier: Mapping[str, float], seconds: Mapping[str, float]) -> dict[str, float]:
+    """Return the new list, given the seconds of each case that ran.
+
+    It keeps the entries of the other files, as long as these exist, because CI divides the tests among two runs.
+    """
+    measured = set(map(file_of, seconds))
+    others = {file for file in map(file_of, earlier) if file not in measured and (FILE.parents[1] / file).is_file()}
+    return {name: own for name, own in earlier.items() if file_of(name) in others} | costly_among(seconds)
 
 
 def _cpu_seconds() -> float:
@@ -67,13 +82,14 @@ class CostRecorder:
         return report
 
     def pytest_runtest_logreport(self, report: pytest.TestReport) -> None:
-        """Keep the time of a slow test. Its teardown does not count, because that may end a server of the whole run."""
-        if report.when == "call" and "slow" in report.keywords:
+        """Keep the time of a slow test with its teardown, because the time of a server counts only once it ends."""
+        if report.when == "teardown" and "slow" in report.keywords:
             self._seconds[report.nodeid] = report.cpu_seconds
 
     def pytest_sessionfinish(self, session: pytest.Session) -> None:
         """Write the list, unless the run was cut short or this is a worker of xdist."""
         has_ended = session.exitstatus in (pytest.ExitCode.OK, pytest.ExitCode.TESTS_FAILED)
         if has_ended and not hasattr(session.config, "workerinput"):
-            lines = (f"{name} {seconds:.1f}" for name, seconds in sorted(costly_among(self._seconds).items()))
+            costs = renewed(recorded_costs(), self._seconds)
+            lines = (f"{name} {seconds:.1f}" for name, seconds in sorted(costs.items()))
             FILE.write_text("\n".join((HEAD, *lines, "")), encoding="utf-8")
