@@ -9,19 +9,27 @@ from collections import Counter
 from collections.abc import Mapping
 from xml.etree import ElementTree as ET
 
-WITH_PLUGIN = "-p clusterproof"
-"""pytest looks this name up among the entry points. Other plugins are not loaded, because they take time."""
+from released.as_a_user import TIMEOUT
+
+OUR_PLUGIN = "-p clusterproof"
+"""pytest looks this name up among the entry points. Most runs load no other plugin, because those take time."""
+NO_PLUGIN = ""
+ALL_PLUGINS = None
+"""pytest loads each installed plugin and rewrites the asserts, as it does for most users."""
 
 
-def outcomes_of(words: str, plugin: str = WITH_PLUGIN) -> dict[str, str]:
+def outcomes_of(words: str, plugins: str | None = OUR_PLUGIN) -> dict[str, str]:
     """Run pytest, and return for each test "passed", "skipped", "refuted", or the message of any other end.
 
     The tests get a new process, because releases have modules of the same name, and because the order of imports
     counts. No bytecode is written, because a mended program may have the size and the second of the flawed one.
     """
-    command = [sys.executable, "-B", "-m", "pytest", "--assert=plain", "--junitxml=tests.xml"]
-    environment = os.environ | {"PYTEST_DISABLE_PLUGIN_AUTOLOAD": "1"}
-    ran = subprocess.run([*command, *plugin.split(), *words.split()], env=environment, check=False)
+    command = [sys.executable, "-B", "-m", "pytest", "--junitxml=tests.xml"]
+    environment = os.environ.copy()
+    if plugins is not ALL_PLUGINS:
+        command += ["--assert=plain", *plugins.split()]
+        environment["PYTEST_DISABLE_PLUGIN_AUTOLOAD"] = "1"
+    ran = subprocess.run([*command, *words.split()], env=environment, check=False, timeout=TIMEOUT)
     assert ran.returncode in (0, 1)
     cases = ET.parse("tests.xml").iter("testcase")
     return {f"{each.get('classname')}::{each.get('name')}": _outcome(each) for each in cases}
@@ -33,8 +41,8 @@ def _outcome(case: ET.Element) -> str:
     if not ends:
         return "passed" if case.find("skipped") is None else "skipped"
     message = ends[0].get("message", ends[0].tag)
-    is_refuted = ("PropertyFailed" in message or "REFUTED" in message) and "delete this test" not in message
-    return "refuted" if is_refuted else message
+    has_counterexample = ends[0].tag == "failure" and "PropertyFailed" in message
+    return "refuted" if has_counterexample and "delete this test" not in message else message
 
 
 def by_folder(outcomes: Mapping[str, str]) -> dict[str, Counter[str]]:

@@ -16,7 +16,7 @@ from released.as_a_user import (
     python,
     read_yaml,
 )
-from released.pytest_runs import by_folder, outcomes_of
+from released.pytest_runs import NO_PLUGIN, by_folder, outcomes_of
 
 pytestmark = [pytest.mark.slow, pytest.mark.as_shipped]
 
@@ -141,14 +141,14 @@ def test_processes_work_beyond_a_check():
 
 def test_the_pinned_tests_find_their_flaws():
     """They need no plugin."""
-    assert by_folder(outcomes_of("pinned", plugin="")) == {"pinned": {"refuted": 4}}
+    assert by_folder(outcomes_of("pinned", NO_PLUGIN)) == {"pinned": {"refuted": 4}}
 
 
 def test_a_pinned_test_passes_once_mended():
     """It reads the program as it is now."""
     edit(PROCESSES, "s.paid += 1", "s.paid = 1")
 
-    assert by_folder(outcomes_of("pinned/test_paid_once.py", plugin="")) == {"pinned": {"passed": 1}}
+    assert by_folder(outcomes_of("pinned/test_paid_once.py", NO_PLUGIN)) == {"pinned": {"passed": 1}}
 
 
 def test_an_operator_leaves_no_file():

@@ -16,7 +16,7 @@ from released.as_a_user import (
     python,
     read_yaml,
 )
-from released.pytest_runs import by_folder, outcomes_of
+from released.pytest_runs import ALL_PLUGINS, NO_PLUGIN, by_folder, outcomes_of
 
 pytestmark = [pytest.mark.slow, pytest.mark.as_shipped]
 
@@ -55,7 +55,7 @@ def test_a_drill_reads_a_check_file(name):
 
 def test_pytest_collects_a_check_file():
     """The plugin skips an accepted finding, and keeps its option for the folder of traces."""
-    outcomes = outcomes_of("--clusterproof-out=kept checks/planned.clusterproof.yaml")
+    outcomes = outcomes_of("--clusterproof-out=kept checks/planned.clusterproof.yaml", ALL_PLUGINS)
 
     assert {*outcomes.values()} - {"skipped"} == {"passed"}
 
@@ -122,7 +122,7 @@ def test_a_stored_trace_opens(words):
 
 def test_the_tests_of_a_user_keep_their_outcomes():
     """The functions for tests work without the plugin, and the pinned tests find their flaws."""
-    outcomes = outcomes_of("pinned programs/test_testing.py", plugin="")
+    outcomes = outcomes_of("pinned programs/test_testing.py", NO_PLUGIN)
 
     assert by_folder(outcomes) == {"pinned": {"refuted": 2}, "programs": {"passed": 7}}
 
@@ -131,7 +131,7 @@ def test_a_pinned_test_passes_once_mended():
     """It reads the manifest as it is now."""
     delete_lines("manifests/picky.yaml", "nodeSelector")
 
-    outcomes = outcomes_of("pinned/test_replicas_converge_deployment_picky.py", plugin="")
+    outcomes = outcomes_of("pinned/test_replicas_converge_deployment_picky.py", NO_PLUGIN)
 
     assert by_folder(outcomes) == {"pinned": {"passed": 1}}
 

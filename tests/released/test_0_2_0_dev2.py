@@ -19,7 +19,7 @@ from released.as_a_user import (
     python,
     read_yaml,
 )
-from released.pytest_runs import by_folder, outcomes_of
+from released.pytest_runs import ALL_PLUGINS, NO_PLUGIN, by_folder, outcomes_of
 
 pytestmark = [pytest.mark.slow, pytest.mark.as_shipped]
 
@@ -51,7 +51,7 @@ def test_a_check_file_keeps_its_settings():
     """It can also turn the reductions off, and run as a drill in pytest."""
     assert drill("checks/every-setting.yaml").code == 0
     assert check("checks/reductions-off.yaml").code == 0
-    assert {*outcomes_of("checks/drill.clusterproof.yaml").values()} - {"skipped"} == {"passed"}
+    assert {*outcomes_of("checks/drill.clusterproof.yaml", ALL_PLUGINS).values()} - {"skipped"} == {"passed"}
 
 
 def test_a_drill_keeps_its_events_and_settings():
@@ -233,14 +233,14 @@ def test_explore_takes_a_number_of_cores():
 
 def test_the_tests_of_a_user_keep_their_outcomes():
     """Without the plugin, every public name takes its arguments, and the pinned tests find their flaws."""
-    outcomes = outcomes_of("programs/test_names.py programs/test_running.py pinned", plugin="")
+    outcomes = outcomes_of("programs/test_names.py programs/test_running.py pinned", NO_PLUGIN)
 
     assert by_folder(outcomes) == {"programs": {"passed": 147}, "pinned": {"refuted": 3}}
 
 
 def test_the_tests_of_real_code_pass():
     """They use `conforms`, stepping and logs."""
-    assert by_folder(outcomes_of("programs/test_real_code.py")) == {"programs": {"passed": 10}}
+    assert by_folder(outcomes_of("programs/test_real_code.py", ALL_PLUGINS)) == {"programs": {"passed": 10}}
 
 
 def test_the_action_keeps_its_inputs(checkout):

@@ -21,7 +21,7 @@ from released.as_a_user import (
     python,
     read_yaml,
 )
-from released.pytest_runs import outcomes_of
+from released.pytest_runs import ALL_PLUGINS, outcomes_of
 
 pytestmark = [pytest.mark.slow, pytest.mark.as_shipped]
 
@@ -118,7 +118,7 @@ def test_pytest_collects_the_settings_of_a_repository():
     """The plugin keeps its options."""
     options = "--clusterproof-environment commands --clusterproof-run-commands --clusterproof-fetch"
 
-    assert {*outcomes_of(f"{DECLARED}/clusterproof.yaml {options}").values()} == {"passed"}
+    assert {*outcomes_of(f"{DECLARED}/clusterproof.yaml {options}", ALL_PLUGINS).values()} == {"passed"}
 
 
 def test_init_writes_its_files():

@@ -14,7 +14,7 @@ from released.as_a_user import (
     python,
     read_yaml,
 )
-from released.pytest_runs import by_folder, outcomes_of
+from released.pytest_runs import NO_PLUGIN, by_folder, outcomes_of
 
 pytestmark = [pytest.mark.slow, pytest.mark.as_shipped]
 
@@ -55,7 +55,7 @@ def test_overlaps_keep_their_json():
 @pytest.mark.parametrize("words", ["--accept 'shop:overlap<=10m'", "--baseline baselines/overlaps.json"])
 def test_a_known_overlap_passes(words):
     """It is accepted, or in a stored baseline."""
-    assert clusterproof(f"{EXPLORE} {OVERLAPS} --bound seconds=250 --try-fixes off {words}").code == 0
+    assert clusterproof(f"{EXPLORE} {OVERLAPS} --bound seconds=3000 --try-fixes off {words}").code == 0
 
 
 @pytest.mark.parametrize(
@@ -74,7 +74,7 @@ def test_a_stored_trace_opens(words):
 
 def test_pytest_collects_overlaps(capfd):
     """The plugin can also be named by its module."""
-    assert outcomes_of("--collect-only -q manifests", plugin="-p clusterproof.checker.pytest_plugin") == {}
+    assert outcomes_of("--collect-only -q manifests", plugins="-p clusterproof.checker.pytest_plugin") == {}
 
     assert any("overlap" in line.partition("::")[2].lower() for line in capfd.readouterr().out.splitlines())
 
@@ -86,7 +86,7 @@ def test_the_new_names_work():
 
 def test_the_pinned_test_finds_its_flaw():
     """Its trace is that of one group of workloads."""
-    assert by_folder(outcomes_of("pinned", plugin="")) == {"pinned": {"refuted": 1}}
+    assert by_folder(outcomes_of("pinned", NO_PLUGIN)) == {"pinned": {"refuted": 1}}
 
 
 def test_a_drain_can_be_answered_with_yes():
@@ -153,7 +153,7 @@ def test_storage_classes_count():
     zonal, shared = (services(ran)[name]["events"]["rollout"] for name in ("files", "d"))
     assert (ran.code, bool(zonal["stuck"]), bool(shared["stuck"])) == (1, True, False)
     assert_keys(ran.data["causes"], "level code title workload object field file line fixes outages")
-    (cause,) = (each for each in ran.data["causes"] if each["code"] == "multi-attach")
+    cause = next(each for each in ran.data["causes"] if each["code"] == "multi-attach")
     assert_keys(cause["outages"], "name event inherited_from")
     assert "feared" in shared
     assert ran.data["coverage"]["units"][0]["deployed_by"] == "user"

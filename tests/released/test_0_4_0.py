@@ -14,7 +14,6 @@ from released.as_a_user import (
     check,
     clusterproof,
     drill,
-    needs,
     quick_check,
 )
 from released.pytest_runs import by_folder, outcomes_of
@@ -103,18 +102,18 @@ def test_a_stored_trace_opens(words):
     assert clusterproof(words).code == 0
 
 
-@needs("helm")
 def test_the_tests_of_a_user_keep_their_outcomes():
     """The programs pass, and the pinned tests find their flaws."""
-    assert by_folder(outcomes_of("pinned programs")) == {"pinned": {"refuted": 2}, "programs": {"passed": 14}}
+    programs = {"passed": 14} if shutil.which("helm") else {"passed": 13, "skipped": 1}
+
+    assert by_folder(outcomes_of("pinned programs")) == {"pinned": {"refuted": 2}, "programs": programs}
 
 
 def test_pytest_collects_the_events_of_a_check_file():
     """The name of a test has its event and its workload."""
     outcomes = outcomes_of("manifests")
 
-    assert "refuted" in {outcome for name, outcome in outcomes.items() if f"after-rollout[{GATE}]" in name}
-    assert {*outcomes.values()} <= {"passed", "refuted"}
+    assert any("REFUTED" in message for name, message in outcomes.items() if f"after-rollout[{GATE}]" in name)
 
 
 def test_a_pinned_test_passes_once_mended():

@@ -159,24 +159,30 @@ def test_a_stored_trace_is_drawn():
     assert clusterproof("graph traces/environment/trace.json --out drawn").code == 0
 
 
-@needs("helm", "kustomize")
 def test_the_tests_of_a_user_keep_their_outcomes():
     """The programs pass, and the pinned tests find their flaws, also one that is pinned anew from a stored trace."""
-    assert clusterproof("pin traces/command/trace.json tests/again --run-commands --fetch").code == 0
+    rendered = "--ignore tests/pinned/test_chart.py --ignore tests/pinned/test_kustomization.py"
 
-    assert by_folder(outcomes_of("tests")) == {
+    assert clusterproof("pin traces/command/trace.json tests/again --run-commands --fetch").code == 0
+    assert by_folder(outcomes_of(f"tests {rendered}")) == {
         "tests.programs": {"passed": 9},
-        "tests.pinned": {"refuted": 5},
+        "tests.pinned": {"refuted": 3},
         "tests.again": {"refuted": 1},
     }
 
 
-@needs("helm")
-def test_the_pinned_tests_pass_once_mended():
-    """They read the manifest and the values as they are now."""
+@pytest.mark.parametrize(
+    "name", [pytest.param("chart", marks=needs("helm")), pytest.param("kustomization", marks=needs("kustomize"))]
+)
+def test_a_pinned_test_renders_its_source(name):
+    """It then finds its flaw."""
+    assert by_folder(outcomes_of(f"tests/pinned/test_{name}.py")) == {"tests.pinned": {"refuted": 1}}
+
+
+@pytest.mark.parametrize("name", ["environment", pytest.param("chart", marks=needs("helm"))])
+def test_a_pinned_test_passes_once_mended(name):
+    """It reads the manifest or the values as they are now."""
     shutil.copy("manifests/mended.yaml", "repository/plain/gate.yaml")
     Path("repository/surge.yaml").write_bytes(b"surge: false")
 
-    outcomes = outcomes_of("tests/pinned/test_environment.py tests/pinned/test_chart.py")
-
-    assert by_folder(outcomes) == {"tests.pinned": {"passed": 2}}
+    assert by_folder(outcomes_of(f"tests/pinned/test_{name}.py")) == {"tests.pinned": {"passed": 1}}

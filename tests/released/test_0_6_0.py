@@ -24,6 +24,7 @@ pytestmark = [pytest.mark.slow, pytest.mark.as_shipped]
 VERSION = "0.6.0"
 TYPO = "-f manifests/typo.yaml"
 CRASH = "--event container-crash"
+OF_THE_CHART = "tests/pinned/test_of_published.py"
 DUMP = "-f manifests/dump.yaml -n shop --event worker-lost"
 
 
@@ -138,26 +139,31 @@ def test_the_programs_keep_their_flaws():
     assert quick_check("programs/sweeper.py:system").code == 1
 
 
-@needs("helm")
 def test_the_tests_of_a_user_keep_their_outcomes():
     """The programs pass, and the pinned tests find their flaws, also one that is pinned anew from a stored trace."""
     assert clusterproof("pin traces/dump/trace.json tests/again").code == 0
 
-    assert by_folder(outcomes_of("tests")) == {
+    assert by_folder(outcomes_of(f"tests --ignore {OF_THE_CHART}")) == {
         "tests.programs": {"passed": 8},
-        "tests.pinned": {"refuted": 7},
+        "tests.pinned": {"refuted": 6},
         "tests.again": {"refuted": 1},
     }
 
 
-@needs("helm")
 def test_the_pinned_tests_pass_once_mended():
-    """They read the manifests, the chart and the programs as they are now."""
+    """They read the manifests and the programs as they are now."""
     for file in ("programs/purse.py", "programs/sweeper.py"):
         edit(file, "IS_MENDED = False", "IS_MENDED = True")
     for file in ("manifests/nodes.yaml", "manifests/dump.yaml"):
         edit(file, "cpu: '4'", "cpu: '8'")
-    for file in ("manifests/budget.yaml", "published/charts/till/templates/till.yaml"):
-        edit(file, "minAvailable", "maxUnavailable")
+    edit("manifests/budget.yaml", "minAvailable", "maxUnavailable")
 
-    assert by_folder(outcomes_of("tests/pinned")) == {"tests.pinned": {"passed": 7}}
+    assert by_folder(outcomes_of(f"tests/pinned --ignore {OF_THE_CHART}")) == {"tests.pinned": {"passed": 6}}
+
+
+@needs("helm")
+def test_the_pinned_test_of_a_chart_passes_only_once_mended():
+    """It renders the chart as it is now."""
+    assert by_folder(outcomes_of(OF_THE_CHART)) == {"tests.pinned": {"refuted": 1}}
+    edit("published/charts/till/templates/till.yaml", "minAvailable", "maxUnavailable")
+    assert by_folder(outcomes_of(OF_THE_CHART)) == {"tests.pinned": {"passed": 1}}
