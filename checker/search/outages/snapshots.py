@@ -9,6 +9,7 @@ from contextlib import suppress
 import attrs
 
 from clusterproof.checker.results.outage import PodCell, PodStatus
+from clusterproof.checker.search.outages.evictions import evicted_pods
 from clusterproof.checker.search.shared.breadth_first import Path
 from clusterproof.checker.search.simulator import LimitError, Simulator
 from clusterproof.data_classes import frozen
@@ -50,6 +51,8 @@ class Snapshot:
     """The name under which each existing pod is shown."""
     pods: Mapping[str, PodCell]
     is_down: bool
+    is_eviction: bool = False
+    """Whether the step is the user's own, and has evicted every ready pod that it has taken away."""
 
     def having(self, status: PodStatus) -> list[str]:
         """The names of the pods with a status."""
@@ -80,6 +83,12 @@ class Recording:
             if instance is compiled.clock and self.is_timed:
                 seconds += int(label.strip("+s"))
             self._add(instance, seconds, compiled.schema.state(row))
+            self._mark_eviction(evicted_pods(compiled, path, len(self.snapshots) - 1))
+
+    def _mark_eviction(self, evicted: Sequence[PodId]) -> None:
+        before, now = self.snapshots[-2:]
+        if evicted and {*before.ready} - {*now.ready} <= {before.names.get(p) for p in evicted}:
+            self.snapshots[-1] = attrs.evolve(now, is_eviction=True)
 
     def go_on(self) -> None:
         """Add the instants that follow without further faults and repairs, until the Service answers."""

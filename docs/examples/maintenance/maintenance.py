@@ -1,7 +1,7 @@
 """A controller that drains and reboots each worker. It has a race."""
 
 from clusterproof import Claims, System, claim, label, process, require, step, weak
-from clusterproof.testing import Cluster, NodeId, PodId, delete_pod, pods_of, stop_node, system_from
+from clusterproof.testing import Cluster, NodeId, PodId, evict_pod, pods_of, stop_node, system_from
 
 WORKERS = [NodeId("kind-worker"), NodeId("kind-worker2")]
 
@@ -19,8 +19,8 @@ async def maintainer(c: Cluster, me: NodeId) -> None:
     await label("cordon")
     c.nodes[me].unschedulable = True
     await label("drain")
-    for p in listed:
-        delete_pod(c, p)
+    while not all(evict_pod(c, p) for p in listed):
+        await label("retry")
     await label("wait")
     require(not any(p in c.pods for p in listed))
     await label("reboot", within_seconds=60)

@@ -96,7 +96,7 @@ def create_controller_revision(c: Cluster, r: ControllerRevisionId, *, revision:
     c.controller_revisions[r] = ControllerRevision(resource_version=etcd.commit(c), revision=revision)
 
 
-def delete_pod(c: Cluster, p: PodId) -> None:
+def delete_pod(c: Cluster, p: PodId, *, asks_webhooks: bool = True) -> None:
     """DELETE a pod gracefully: it stays, marked, until its kubelet has stopped it and no finalizer holds it.
 
     Not enabled if it is already being deleted. Source: pkg/registry/core/pod/strategy.go (CheckGracefulDelete).
@@ -105,10 +105,11 @@ def delete_pod(c: Cluster, p: PodId) -> None:
     require(not pod.deleting)
     spec = c.scope.template(p, pod.owner).spec
     grace = check_graceful_delete(None, spec.termination_grace_period_seconds, pod.node, pod.phase.value)
-    if grace == 0 and not is_held(c, p):
-        remove_pod(c, p)
-    else:
+    if asks_webhooks:
         admission.admit_deletion(c, p)
+    if grace == 0 and not is_held(c, p):
+        remove(c, "Pod", p)
+    else:
         pod.deleting = True
         update(c, pod)
 

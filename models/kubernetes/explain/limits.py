@@ -165,7 +165,8 @@ class ClusterLimits:
 
     def _changes(self) -> Iterator[_Reach]:
         """Changes during the check. Most of them may take capacity from any pod."""
-        may_evict = self.constants.user.may_drain or self.constants.preempting_pods
+        user = self.constants.user
+        may_evict = user.may_drain or user.has_own_components or self.constants.preempting_pods
         for changed, fields, batch in later_versions(self.applied):
             if batch < self.scope.deployed and self.scope.start != "apply":
                 continue

@@ -74,7 +74,7 @@ class CheckedFacts:
             yield from (each for each in self._leaders if str(each.about) in objects)
         own = (each for each in self._facts_for(scope) if each.is_cluster_wide or str(each.about) in objects)
         for fact, limit in _ignored(own, self.request, scope):
-            concerns = partial(_is_at_stake, fact.stake)
+            concerns = partial(_is_at_stake, _with_own_evictions(fact.stake, scope))
             if fact.is_cluster_wide:
                 yield ObjectLimit(fact.about, limit, concerns=concerns, is_cluster_wide=True)
             else:
@@ -151,7 +151,7 @@ class CheckedFacts:
         if (key := (part, makes_new_pods)) not in self._stakes:
             self._stakes[key] = self._reached.stakes(part, makes_new_pods=makes_new_pods)
         for name in sorted(each for each in objects if each in self._stakes[key]):
-            concerns = partial(_is_at_stake, self._stakes[key][name])
+            concerns = partial(_is_at_stake, _with_own_evictions(self._stakes[key][name], scope))
             yield ObjectLimit(Ref.named(name), limit, concerns=concerns, is_from_outside=True)
         # Any pod can hold up a drain, and a user's property may be about anything. A cell is about one workload, so it
         # names the part only if that workload waits for the end of the drain: see `room/drains.py`.
@@ -169,9 +169,8 @@ class CheckedFacts:
 
     def assumptions(self, scope: Scope, properties: Sequence[Property[Any]]) -> list[str]:
         """The limits as assumptions, for random walks, which have no proof that could name them."""
-        relevant = (
-            each for each in self._facts_for(scope) if any(_is_at_stake(each.stake, prop) for prop in properties)
-        )
+        stakes = ((each, _with_own_evictions(each.stake, scope)) for each in self._facts_for(scope))
+        relevant = (each for each, stake in stakes if any(_is_at_stake(stake, prop) for prop in properties))
         of_version = (SpecificAssumption(str(each), ShortForm(each.briefly())) for each in self.of_version())
         ignored = _ignored(relevant, self.request, scope)
         return [*of_version, *(SpecificAssumption(str(limit), _short_form(fact)) for fact, limit in ignored)]
@@ -265,6 +264,11 @@ def _short_form(fact: Fact) -> ShortForm:
     is_of_operator = fact.kind is FactKind.OTHER_OWNER
     words = "default operator behaviour for {names}" if is_of_operator else f"{{names}} will {fact.assumed}"
     return ShortForm(words, (str(fact.about),))
+
+
+def _with_own_evictions(stake: Stake, scope: Scope) -> Stake:
+    """What can refuse the evictions of a drain can refuse those of an own action, on which any property may depend."""
+    return Stake.ALL if scope.own and Stake.DRAINS in stake else stake
 
 
 def _is_at_stake(stake: Stake, prop: Property[Any]) -> bool:

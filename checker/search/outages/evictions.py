@@ -1,0 +1,106 @@
+"""The evictions of the user's own steps: which pods a step has evicted, and which budget refuses one for ever."""
+
+from __future__ import annotations
+
+from collections.abc import Iterator, Mapping, Sequence
+from contextlib import suppress
+
+import attrs
+
+from clusterproof.checker.results.trace import Change, TraceStep
+from clusterproof.checker.search.shared.breadth_first import Path
+from clusterproof.data_classes import frozen
+from clusterproof.errors import SpecError, UserCodeError
+from clusterproof.models.kubernetes.components.disruption_controller import wanted_status
+from clusterproof.models.kubernetes.components.evictions import refusing_budgets
+from clusterproof.models.kubernetes.components.own_evictions import collecting_evictions
+from clusterproof.models.kubernetes.explain.budget_refusals import why_no_eviction
+from clusterproof.models.kubernetes.state import Cluster
+from clusterproof.models.kubernetes.state.names import BudgetId, PodId
+from clusterproof.runtime.branches import ByLabel
+from clusterproof.runtime.compiled import Compiled
+from clusterproof.runtime.instances import Instance
+from clusterproof.runtime.single_steps import evaluate_branches
+from clusterproof.wording import series, some_of
+
+MAX_PODS = 3
+
+
+def evicted_pods(compiled: Compiled, path: Path, at: int) -> list[PodId]:
+    """The pods that an own step has evicted, unless it has then deleted them by force. at: the row after the step."""
+    step, label = path.steps[at - 1]
+    if not step.is_own:
+        return []
+    with collecting_evictions() as asked:
+        evaluate_branches(compiled, path.rows[at - 1], step, ByLabel(label))
+    accepted = [each for each in asked if each.is_accepted and ", ".join(each.choices) == label]
+    if not accepted:
+        return []
+    pods = compiled.schema.state(path.rows[at]).pods
+    gone = (e.pod for e in accepted if (pods[e.pod].deleting if e.pod in pods else e.is_removed))
+    return [*dict.fromkeys(gone)]
+
+
+def with_evictions(step: TraceStep, evicted: Sequence[PodId]) -> TraceStep:
+    """The step with a first line for each eviction, whose changed fields may be those of a plain deletion."""
+    lines = (Change(object_name=f"evicts Pod/{p}", path="", before="", after="") for p in evicted)
+    return attrs.evolve(step, changes=(*lines, *step.changes))
+
+
+@frozen(kw_only=True)
+class LastingRefusal:
+    """An own action asks to evict some pods, and the same budgets refuse that in every state of a run's end."""
+
+    step: Instance
+    pods: Sequence[PodId]
+    budgets: tuple[BudgetId, ...]
+    reason: str
+    """Why the only budget refuses, as words that follow "the budget"; empty unless one reason always holds."""
+
+    def sentence(self, who: str, names: Mapping[PodId, str]) -> str:
+        """The refusal in words. names: what a picture calls the pods."""
+        pods = some_of([names.get(p, f"Pod/{p}") for p in self.pods], MAX_PODS)
+        budgets = series(f"PodDisruptionBudget/{b}" for b in self.budgets)
+        start = f"In the end, {who} cannot evict {pods}, because {budgets}"
+        if len(self.budgets) > 1:
+            return f"{start} overlap. A pod with more than one PodDisruptionBudget cannot be evicted."
+        return f"{start} refuses." + (f" The budget {self.reason}." if self.reason else "")
+
+
+def lasting_refusals(compiled: Compiled, rows: Sequence[str]) -> Iterator[LastingRefusal]:
+    """The refusals in the rows among which a run stays for ever. Of actions with the same one, the first is named."""
+    own = [each for each in compiled.instances if each.is_own and not each.fault]
+    if not own or not compiled.system.initial_states[0].scope.budgets:
+        return
+    states = [*map(compiled.schema.state, rows)]
+    found: dict[tuple[BudgetId, ...], tuple[Instance, list[PodId]]] = {}
+    for step in own:
+        for p in _refused_pods(compiled, step, rows):
+            answers = {refusing_budgets(c, p) if p in c.pods else () for c in states}
+            if len(answers) == 1 and (budgets := answers.pop()):
+                first, pods = found.setdefault(budgets, (step, []))
+                if first.action is step.action and first.lane == step.lane and p not in pods:
+                    pods.append(p)
+    for budgets, (step, pods) in found.items():
+        reasons = {_reason(c, budgets[0]) for c in states}
+        yield LastingRefusal(step=step, pods=pods, budgets=budgets, reason=reasons.pop() if len(reasons) == 1 else "")
+
+
+def _refused_pods(compiled: Compiled, step: Instance, rows: Sequence[str]) -> list[PodId]:
+    """The pods whose eviction an action asks for in some of the rows, in vain."""
+    assert step.action is not None
+    with collecting_evictions() as asked:
+        for row in rows:
+            with suppress(SpecError, UserCodeError):  # a random run need not have tried this action here
+                compiled.evaluator.run_action(step.action, step.arguments, row, str(step), step.budget_slot)
+    return [*dict.fromkeys(each.pod for each in asked if not each.is_accepted)]
+
+
+def _reason(c: Cluster, b: BudgetId) -> str:
+    """Empty if the controller has not computed the status, whose numbers then explain nothing."""
+    budget = c.budgets[b]
+    if not budget.observed or wanted_status(c, b) is None:
+        return ""
+    return why_no_eviction(
+        c.scope.budgets[b], healthy=budget.current_healthy, needed=budget.desired_healthy, expected=budget.expected_pods
+    )
