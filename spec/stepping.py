@@ -101,6 +101,9 @@ class Machine(Generic[S]):
 
     `initial` has the first states. A state can be hashed, and its `value` is an object of your state class.
 
+    Nothing happens unless you take its step. In a cluster, `user.scale` only starts kubectl, and the further step
+    `kubectl.update_scale` writes. To let a state settle, take the `awaited` calls, and `wait` while there is none.
+
     Args:
         system: the system.
         constraint: False ignores the system's constraint, for runs that are longer than checked ones.
