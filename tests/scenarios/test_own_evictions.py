@@ -5,7 +5,7 @@ from __future__ import annotations
 from typing import Any
 
 import pytest
-from support.kubernetes.builder import bare_pod, beside, budget, service, webhook, workload
+from support.kubernetes.builder import as_text, bare_pod, beside, budget, service, webhook, workload
 
 from clusterproof import Claims, Component, SpecError, always, choose, claim, eventually_always, require, weak
 from clusterproof.checker.render.drawing.svg import svg_text
@@ -135,6 +135,15 @@ def test_a_webhook_on_evictions_limits_the_proof(options):
         check(cluster(evict_a, a_goes, PAIR[0], *on("CREATE", "pods/eviction"), **options))
 
 
+def test_a_budget_that_changes_leaves_no_proof(tmp_path):
+    """The model has only the last version of a budget, although the first one lets the pod go."""
+    (later := tmp_path / "later.yaml").write_text(as_text(ALLOWS_NONE), encoding="utf-8")
+    system = cluster(evict_a, a_stays, *PAIR, ALLOWS_ONE, faults=QUIET, actions=[{"apply": str(later)}])
+
+    with pytest.raises(PropertyFailed, match="UNDETERMINED"):
+        check(system)
+
+
 def evict_and_force(c: Cluster) -> None:
     evict_pod(c, A)
     delete_pod(c, A, force=True)
@@ -164,6 +173,19 @@ def test_only_an_eviction_is_called_so(act, budgets, verb, tmp_path):
     assert blame_of(trace).endswith(f"your mover.move {verb} Pod/a.")
     assert f"{verb} a" in svg_text(trace_layout(trace))
     assert any("evicts" in each.object_name for each in trace.steps[-1].changes) == (verb == "evicted")
+
+
+@pytest.mark.parametrize(("remove", "verb"), [(evict_pod, "evicts"), (delete_pod, "deletes")])
+def test_an_early_step_without_a_box_has_its_verb(remove, verb, tmp_path):
+    """Only the last own steps get a box. The first of five is a loss among Kubernetes' steps."""
+    pods = [bare_pod(name, nodeName="kind-worker") for name in "bcdea"]
+
+    def remove_next(c: Cluster) -> None:
+        remove(c, require(next((p for p in map(PodId, "bcdea") if stays(c, p)), None)))
+
+    trace = refutation(cluster(remove_next, a_stays, *pods), tmp_path)
+
+    assert f"mover {verb} b" in svg_text(trace_layout(trace))
 
 
 @pytest.mark.parametrize("search", [check, explore])

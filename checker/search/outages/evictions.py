@@ -70,9 +70,9 @@ class LastingRefusal:
 def lasting_refusals(compiled: Compiled, rows: Sequence[str]) -> Iterator[LastingRefusal]:
     """The refusals in the rows among which a run stays for ever. Of actions with the same one, the first is named."""
     own = [each for each in compiled.instances if each.is_own and not each.fault]
-    if not own or not compiled.system.initial_states[0].scope.budgets:
+    states = [*map(compiled.schema.state, rows)] if own else []
+    if not (states and isinstance(states[0], Cluster) and states[0].scope.budgets):
         return
-    states = [*map(compiled.schema.state, rows)]
     found: dict[tuple[BudgetId, ...], tuple[Instance, list[PodId]]] = {}
     for step in own:
         for p in _refused_pods(compiled, step, rows):
