@@ -67,6 +67,11 @@ def evict_a(c: Cluster) -> None:
     require(evict_pod(c, A))
 
 
+def churn(c: Cluster) -> None:
+    p = choose(pods_of(c, "Deployment/web"))
+    require(all(pod.ready and not pod.deleting for pod in c.pods.values()) and evict_pod(c, p))
+
+
 def refutation(system: Any, out: Any, search: Any = check) -> Trace:
     with pytest.raises(PropertyFailed, match="REFUTED"):
         search(system, out=out)
@@ -136,9 +141,10 @@ def test_a_webhook_on_evictions_limits_the_proof(options):
 
 
 def test_a_budget_that_changes_leaves_no_proof(tmp_path):
-    """The model has only the last version of a budget, although the first one lets the pod go."""
+    """The model has only the last version of a budget, although the first one lets the pod go again and again."""
     (later := tmp_path / "later.yaml").write_text(as_text(ALLOWS_NONE), encoding="utf-8")
-    system = cluster(evict_a, a_stays, *PAIR, ALLOWS_ONE, faults=QUIET, actions=[{"apply": str(later)}])
+    actions = [{"apply": str(later)}]
+    system = cluster(churn, "replicas-converge", workload(), budget(), faults=QUIET, actions=actions)
 
     with pytest.raises(PropertyFailed, match="UNDETERMINED"):
         check(system)
@@ -226,10 +232,6 @@ def test_another_wait_names_no_budget(act, given, tmp_path):
 def test_a_budget_over_two_workloads_counts_under_an_event(kept, verdict, tmp_path):
     """Without the budget's consent, the controller cannot replace the pod again and again."""
     both = (workload(name, labels={"tier": "front"}) for name in ("shop", "web"))
-
-    def churn(c: Cluster) -> None:
-        p = choose(pods_of(c, "Deployment/web"))
-        require(len(c.pods) == 2 and all(pod.ready for pod in c.pods.values()) and evict_pod(c, p))
 
     shared = budget(selector={"tier": "front"}, minAvailable=kept)
     system = cluster(churn, "recovery", *both, shared, events="control-plane-away")

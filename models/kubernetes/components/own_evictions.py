@@ -7,7 +7,7 @@ Source: the project's own; see docs/guides/model-your-controller.md.
 
 from __future__ import annotations
 
-from collections.abc import Iterator
+from collections.abc import Generator
 from contextlib import contextmanager
 from contextvars import ContextVar
 
@@ -40,7 +40,7 @@ def note_eviction(c: Cluster, p: PodId, *, is_accepted: bool) -> None:
 
 
 @contextmanager
-def collecting_evictions() -> Iterator[list[Eviction]]:
+def collecting_evictions() -> Generator[list[Eviction]]:
     """Collect the requests within this context, also those of runs that a later `require` ends."""
     collected: list[Eviction] = []
     token = _COLLECTED.set(collected)
