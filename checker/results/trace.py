@@ -128,9 +128,9 @@ class Why:
     failure: str = ""
     """As in `Diagnosis`. Of a cluster's properties, only the built-in ones have it."""
     blame: tuple[str, ...] = ()
-    """In a cluster, sentences that name the guilty steps, each with its component and its objects."""
+    """In a cluster, sentences on the guilty steps and on the last change by each added component."""
     is_own: bool = False
-    """Whether they name a step of the user, or one that is missing because the user has changed its action."""
+    """Whether a guilty step is the user's, or is missing because the user has changed its action."""
     culprits: tuple[str, ...] = ()
     """The actions that they blame, each with the fields that it changes. These are equal for all replicas."""
     workloads: str = ""

@@ -20,6 +20,8 @@ from clusterproof.checker.search.shared.memo import remember
 from clusterproof.models.kubernetes.components import faults
 from clusterproof.models.kubernetes.components.endpoints import Availability
 from clusterproof.models.kubernetes.setup.workloads import pods_of
+from clusterproof.models.kubernetes.state.names import ServiceId
+from clusterproof.models.kubernetes.state.scope import ClusterScope
 from clusterproof.runtime.compiled import Compiled
 
 MAX_SIZE = 600
@@ -64,6 +66,13 @@ def trace_of_path(world: World, placement: Placement, compiled: Compiled, path: 
     )
 
 
+def _services_of(scope: ClusterScope, name: str) -> list[ServiceId]:
+    """A Service itself, or those of an address; none for a workload."""
+    addresses = (each for a, each in scope.traffic.addresses.items() if a == name)
+    behind = [s for each in addresses for s in (*each.services, *each.controllers)]
+    return behind or [s for s in scope.services if name == f"Service/{s}"]
+
+
 def _outage(world: World, compiled: Compiled, path: Path, name: str) -> Outage | None:
     subject = world.subjects[name]
     watched = Watched(
@@ -71,5 +80,6 @@ def _outage(world: World, compiled: Compiled, path: Path, name: str) -> Outage |
         pods=[p for each in counted_workloads(world.cluster, subject) for p in pods_of(world.sim.scope, each)],
         is_down=lambda c: subject.availability(c) is Availability.NONE_ANSWERED,
         needed=subject.needed,
+        services=_services_of(world.sim.scope, name),
     )
     return longest_outage(Recording(compiled, path, watched))

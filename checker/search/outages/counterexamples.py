@@ -30,9 +30,12 @@ def _watched(first: Cluster, found: Counterexample) -> Watched:
     (name,) = found.instance.arguments
     if found.instance.prop.name == "address-available":
         address = first.scope.traffic.addresses[name]
-        pods = {p: None for s in (*address.services, *address.controllers) for p in first.scope.pods_of_service[s]}
+        services = (*address.services, *address.controllers)
         return Watched(
-            name=name, pods=[*pods], is_down=lambda c: address_availability(c, name) is Availability.NONE_ANSWERED
+            name=name,
+            pods=[*{p: None for s in services for p in first.scope.pods_of_service[s]}],
+            is_down=lambda c: address_availability(c, name) is Availability.NONE_ANSWERED,
+            services=services,
         )
 
     is_from_host = found.instance.prop.name == "entry-point-reachable"
@@ -43,4 +46,5 @@ def _watched(first: Cluster, found: Counterexample) -> Watched:
         return not is_answered(c, name)
 
     entries = [n for n, _ in entry_ports(first, name)] if is_from_host else []
-    return Watched(name=f"Service/{name}", pods=first.scope.pods_of_service[name], is_down=is_down, entries=entries)
+    pods = first.scope.pods_of_service[name]
+    return Watched(name=f"Service/{name}", pods=pods, is_down=is_down, services=[name], entries=entries)

@@ -9,23 +9,11 @@ from clusterproof.checker.search.outages import captions
 from clusterproof.checker.search.outages.captions import Caption
 from clusterproof.checker.search.outages.own_code import OwnCode
 from clusterproof.checker.search.outages.snapshots import Snapshot
-from clusterproof.models.kubernetes.components import (
-    daemonset_controller,
-    faults,
-    garbage_collector,
-    kubectl,
-    replicaset_controller,
-    statefulset_controller,
-)
+from clusterproof.models.kubernetes.components import faults, kubectl
 from clusterproof.models.kubernetes.state import Cluster
 from clusterproof.models.kubernetes.state.names import DaemonSetId, DeploymentId, NodeId, PodId, StatefulSetId
 from clusterproof.runtime.instances import Instance
 from clusterproof.wording import some_of
-
-_WORKLOAD_CONTROLLERS = {
-    each.controller.name
-    for each in (replicaset_controller, statefulset_controller, daemonset_controller, garbage_collector)
-}
 
 
 class Events:
@@ -106,7 +94,7 @@ class Events:
         return captions.arguments_of(step, before)[0] if _pods_of_workload(before.state, step) else ""
 
     def of_loss(self, at: int, p: PodId) -> int | None:
-        """The last event that fits the loss of a pod; else the last one that has not ended and may concern the pod."""
+        """The last event that fits the loss of a pod; else the only one that has not ended and may concern it."""
         step, c = self._steps[at], self._snapshots[at - 1].state
         if step.is_own and not step.fault and at not in self.starts:
             return None
@@ -114,7 +102,7 @@ class Events:
         def fits(event: Instance) -> bool:
             if step.action in captions.EVICTIONS:
                 return event.action is kubectl.drain and c.pods[p].node in event.arguments
-            if step.component in _WORKLOAD_CONTROLLERS:
+            if step.component in captions.WORKLOAD_CONTROLLERS:
                 is_of_workloads = {*c.scope.nodes, *c.scope.all_pods}.isdisjoint(event.arguments)
                 return event.component == kubectl.user.name and is_of_workloads
             return event.fault and (p in event.arguments or c.pods[p].node in event.arguments)
@@ -122,7 +110,8 @@ class Events:
         ended = {drain for end, drain in self.ends.items() if end < at}
         running = (each for each in self.starts if each <= at and each not in ended)
         possible = [each for each in running if p in (_pods_of_workload(c, self._steps[each]) or [p])]
-        return max([each for each in possible if fits(self._steps[each])] or possible, default=None)
+        fitting = [each for each in possible if fits(self._steps[each])]
+        return max(fitting, default=possible[0] if len(possible) == 1 else None)
 
 
 def _actor(step: Instance) -> str:

@@ -15,7 +15,7 @@ from clusterproof.data_classes import frozen
 from clusterproof.models.kubernetes.components.container_runtime import runs
 from clusterproof.models.kubernetes.components.endpoints import listens, serves
 from clusterproof.models.kubernetes.state import Cluster, ContainerState
-from clusterproof.models.kubernetes.state.names import NodeId, PodId, pod_name
+from clusterproof.models.kubernetes.state.names import NodeId, PodId, ServiceId, pod_name
 from clusterproof.models.kubernetes.state.pods import ENDED
 from clusterproof.runtime.compiled import Compiled
 from clusterproof.runtime.instances import Instance
@@ -34,6 +34,8 @@ class Watched:
     pods: Sequence[PodId]
     is_down: Callable[[Cluster], bool]
     needed: int = 1
+    services: Sequence[ServiceId] = ()
+    """The Services through which requests reach the pods."""
     entries: Sequence[NodeId] = ()
     """The nodes to which a port of the host leads, if requests come that way."""
 

@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 import re
-from collections.abc import Collection, Iterator, Sequence
+from collections.abc import Collection, Iterable, Iterator, Sequence
 
 import attrs
 
@@ -23,7 +23,7 @@ from clusterproof.models.kubernetes.explain.diagnosis.drains import drains_block
 from clusterproof.models.kubernetes.explain.diagnosis.waits import pods_without_dependencies
 from clusterproof.models.kubernetes.explain.diagnosis.workloads import workload_of
 from clusterproof.models.kubernetes.state import Cluster
-from clusterproof.models.kubernetes.state.names import PodId
+from clusterproof.models.kubernetes.state.names import DaemonSetId, DeploymentId, PodId, StatefulSetId
 from clusterproof.wording import limited
 
 MAX_CAUSES = 3
@@ -88,30 +88,53 @@ def _causes(now: Snapshot) -> Iterator[tuple[str | None, str]]:
 
 
 def _why_it_stays(c: Cluster, p: PodId) -> str:
-    """The rule that keeps a rollout from deleting a ready pod; empty if the pod is up to date."""
+    """The rule that keeps a rollout from deleting a ready pod; empty if the pod is up to date, or no rule does."""
     owner = c.pods[p].owner
-    for d, deployment in c.deployments.items():
+    for d in c.deployments:
         if p in c.scope.pods_of_deployment[d] and owner != deployment_controller.new_replica_set_of(c, d):
-            spec = deployment_controller.manifest_of(c, d)
-            if spec.paused:
-                return "the Deployment is paused"
-            if spec.strategy == "RollingUpdate":
-                spare = max_unavailable(spec.strategy, deployment.replicas, spec.max_surge, spec.max_unavailable)
-                count = f"{spare} of {deployment.replicas}"
-                return f"maxUnavailable: {spec.max_unavailable} lets {count} go before a new pod is ready"
+            return _rule_of_deployment(c, d)
     for name, daemon_set in c.daemon_sets.items():
         if p in c.scope.daemon_sets[name].all_pods and owner != daemon_set.template:
-            daemon = daemonset_controller.manifest_of(c, name)
-            if daemon.strategy == "OnDelete":
-                return _ON_DELETE
-            if str(daemon.max_surge) in ("0", "0%"):
-                return f"with maxUnavailable: {daemon.max_unavailable}, it waits until the other pods are ready"
-            return f"with maxSurge: {daemon.max_surge}, it goes only when a new pod is ready on its node"
+            return _rule_of_daemon_set(c, name, p)
     for s, stateful_set in c.stateful_sets.items():
         if p in c.scope.stateful_sets[s].all_pods and owner != stateful_set.template:
-            stateful = statefulset_controller.manifest_of(c, s)
-            if stateful.strategy == "OnDelete":
-                return _ON_DELETE
-            rule = "a StatefulSet replaces the next pod only when the others are ready"
-            return f"{rule}, and none below partition: {stateful.partition}" if stateful.partition else rule
+            return _rule_of_stateful_set(c, s)
     return ""
+
+
+def _available(c: Cluster, pods: Iterable[PodId]) -> list[PodId]:
+    """The pods that a controller counts as ready."""
+    return [p for p in pods if p in c.pods and c.pods[p].ready and not c.pods[p].deleting]
+
+
+def _rule_of_deployment(c: Cluster, d: DeploymentId) -> str:
+    spec, replicas = deployment_controller.manifest_of(c, d), c.deployments[d].replicas
+    if spec.paused:
+        return "the Deployment is paused"
+    spare = max_unavailable(spec.strategy, replicas, spec.max_surge, spec.max_unavailable)
+    if spec.strategy != "RollingUpdate" or len(_available(c, c.scope.pods_of_deployment[d])) > replicas - spare:
+        return ""
+    return f"maxUnavailable: {spec.max_unavailable} lets {spare} of {replicas} go before a new pod is ready"
+
+
+def _rule_of_daemon_set(c: Cluster, name: DaemonSetId, p: PodId) -> str:
+    spec, of_nodes = daemonset_controller.manifest_of(c, name), c.scope.daemon_sets[name].pods.values()
+    if spec.strategy == "OnDelete":
+        return _ON_DELETE
+    if str(spec.max_surge) in ("0", "0%"):
+        if all(_available(c, pods) for pods in of_nodes):
+            return ""
+        return f"with maxUnavailable: {spec.max_unavailable}, it waits until the other pods are ready"
+    if any(p in pods and {*_available(c, pods)} - {p} for pods in of_nodes):
+        return ""
+    return f"with maxSurge: {spec.max_surge}, it goes only when a new pod is ready on its node"
+
+
+def _rule_of_stateful_set(c: Cluster, s: StatefulSetId) -> str:
+    spec = statefulset_controller.manifest_of(c, s)
+    if spec.strategy == "OnDelete":
+        return _ON_DELETE
+    rule = "a StatefulSet replaces the next pod only when the others are ready"
+    if spec.partition:
+        return f"{rule}, and none below partition: {spec.partition}"
+    return rule if len(_available(c, c.scope.stateful_sets[s].all_pods)) < c.stateful_sets[s].replicas else ""

@@ -5,7 +5,7 @@ from __future__ import annotations
 from collections.abc import Iterator
 
 from clusterproof.models.kubernetes.api.traffic import EXCLUDE_NODE, INJECT_GATE
-from clusterproof.models.kubernetes.components.endpoints import is_answered
+from clusterproof.models.kubernetes.components.endpoints import is_answered, really_ready
 from clusterproof.models.kubernetes.components.load_balancers import is_excluded
 from clusterproof.models.kubernetes.explain.catalogue.pauses import add_pause
 from clusterproof.models.kubernetes.explain.catalogue.target import Targets
@@ -36,6 +36,8 @@ def address_unanswered(c: Cluster, targets: Targets, a: AddressId) -> Iterator[D
             )
         elif TargetState.HEALTHY not in states and group.sender.targets == "pods":
             happened = f"No pod is ready, and {group.sender.name} does not rely on terminating pods."
+            if any(p in c.pods and really_ready(c, p, c.pods[p]) for p in c.scope.pods_of_service[group.service]):
+                happened = f"No pod of Service/{group.service} is a healthy target of {group.sender.name}."
             yield Diagnosis(happened=(happened,), codes=(codes.UNKNOWN_CAUSE,))
 
 

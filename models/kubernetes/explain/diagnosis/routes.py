@@ -1,0 +1,48 @@
+"""Tests on a state that tell why connections miss a pod which would answer them."""
+
+from __future__ import annotations
+
+from collections.abc import Collection
+
+from clusterproof.models.kubernetes.components.endpoints import answers, entry_ports, listens, really_ready
+from clusterproof.models.kubernetes.components.endpointslice_controller import wanted_condition
+from clusterproof.models.kubernetes.components.kube_proxy import wanted_rules
+from clusterproof.models.kubernetes.state import Cluster
+from clusterproof.models.kubernetes.state.names import NodeId, PodId, ServiceId
+from clusterproof.models.kubernetes.state.traffic import TargetState
+
+
+def entries_without_local_pod(c: Cluster, s: ServiceId) -> list[NodeId]:
+    """The nodes behind a port of the host that only externalTrafficPolicy Local keeps from a pod that answers."""
+    if c.scope.services[s].external_traffic_policy != "Local":
+        return []
+    pods = {p: c.pods[p] for p in c.scope.pods_of_service[s] if p in c.pods}
+    found: dict[NodeId, None] = {}
+    for n, port in entry_ports(c, s):
+        answering = {p: pod for p, pod in pods.items() if port is not None and answers(c, p, s, port)}
+        is_elsewhere = any(pod.ready and really_ready(c, p, pod) for p, pod in answering.items())
+        if c.machines[n].up and is_elsewhere and all(pod.node != n for pod in answering.values()):
+            found[n] = None
+    return [*found]
+
+
+def awaits_route(c: Cluster, s: ServiceId, p: PodId, entries: Collection[NodeId] = ()) -> bool:
+    """Whether a pending step leads connections to a pod: its kubelet's, the EndpointSlice controller's or a proxy's.
+
+    entries: the nodes whose rules matter; empty for all.
+    """
+    if p not in c.scope.pods_of_service[s] or p not in c.pods or not listens(c, p):
+        return False
+    endpoint = c.services[s].endpoints.get(p)
+    if really_ready(c, p, c.pods[p]) and not c.pods[p].ready:
+        return True
+    if (endpoint.condition if endpoint else None) is not wanted_condition(c, s, p):
+        return True
+    nodes = (n for n in c.scope.nodes_with_rules(s) if c.machines[n].up and (not entries or n in entries))
+    return any(p not in c.proxies[n].rules[s] and p in wanted_rules(c, n, s) for n in nodes)
+
+
+def awaits_health_check(c: Cluster, s: ServiceId, p: PodId) -> bool:
+    """Whether a load balancer of a Service knows a pod, and sends it no requests yet."""
+    targets = (c.target_groups[g].targets.get(p) for g, each in c.scope.traffic.groups.items() if each.service == s)
+    return any(each is not None and each.state is TargetState.UNHEALTHY for each in targets)
