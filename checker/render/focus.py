@@ -33,8 +33,11 @@ def focused(trace: Trace) -> tuple[Trace, Sequence[int]]:
     """
     if not trace.focus or trace.why is None or len(trace.steps) <= MAX_STEPS:
         return trace, range(1, len(trace.steps) + 1)
-    steps = {number: _with_changes_in_focus(step, trace) for number, step in enumerate(trace.steps, start=1)}
-    needed = {number for number, step in steps.items() if _is_needed(step)}
+    # Without its repair, a fault would seem to be the reason why the user's code is stuck.
+    has_own = any(step.is_own for step in trace.steps)
+    numbered = [*enumerate(trace.steps, start=1)]
+    needed = {number for number, step in numbered if is_event(step) or step.is_own or (has_own and _is_repair(step))}
+    steps = {number: step if number in needed else _with_changes_in_focus(step, trace) for number, step in numbered}
     if not trace.stutters:  # the last step breaks the claim, or closes the loop
         needed.add(len(steps))
     others = [number for number, step in reversed(steps.items()) if step.changes and number not in needed]
@@ -44,11 +47,9 @@ def focused(trace: Trace) -> tuple[Trace, Sequence[int]]:
     return attrs.evolve(trace, shortest=False, initial=initial, steps=tuple(steps.values())), kept
 
 
-def _is_needed(step: TraceStep) -> bool:
-    return is_event(step) or step.is_own
+def _is_repair(step: TraceStep) -> bool:
+    return step.component == "reboot" or step.component.endswith("-repair")
 
 
 def _with_changes_in_focus(step: TraceStep, trace: Trace) -> TraceStep:
-    if _is_needed(step):
-        return step
     return attrs.evolve(step, changes=tuple(each for each in step.changes if each.object_name in trace.focus))

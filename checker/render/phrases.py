@@ -196,6 +196,8 @@ def _false_since(trace: Trace) -> list[str]:
     """Since when the claim is false, if the system has no better explanation."""
     if trace.kind in SAFETY_KINDS:
         return [f"this is false after step {len(trace.steps)}" if trace.steps else "this is false at the start"]
+    if trace.kind == "eventually_always" and len(trace.false_in) > len(trace.steps):
+        return ["this never becomes true"]
     endings = {
         "leads_to": "`given` holds, and `then` never follows",
         "again_and_again": "this stops happening",

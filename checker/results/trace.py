@@ -128,7 +128,7 @@ class Why:
     failure: str = ""
     """As in `Diagnosis`. Of a cluster's properties, only the built-in ones have it."""
     blame: tuple[str, ...] = ()
-    """In a cluster, sentences on the guilty steps and on the last change by each added component."""
+    """In a cluster, sentences on the guilty steps, the last change by each added component, and waiting processes."""
     is_own: bool = False
     """Whether a guilty step is the user's, or is missing because the user has changed its action."""
     culprits: tuple[str, ...] = ()

@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from collections.abc import Callable, Collection, Mapping
+from collections.abc import Callable, Collection, Iterable, Mapping
 from functools import cache
 from typing import Any
 
@@ -10,6 +10,7 @@ from attrs import Factory, frozen
 
 from clusterproof import Action, Bounds, Component, System
 from clusterproof.checker.check import check_system
+from clusterproof.checker.results.result import PropertyResult
 from clusterproof.checker.results.verdict import Verdict
 from clusterproof.testing import plant
 
@@ -35,6 +36,12 @@ class Defect:
     runs_when: Mapping[Component, Function] = Factory(dict)
     red: frozenset[str] = frozenset()
 
+    @property
+    def names(self) -> list[str]:
+        """The names of the actions and components that it changes."""
+        actions = [*(each.name for each in (*self.instead, *self.never)), *(f.__name__ for f in self.also.values())]
+        return [*actions, *(each.name for each in self.runs_when)]
+
     def planted(self, system: System[Any] | None = None) -> System[Any]:
         """Return its own system, or another one, with the defect in it."""
         return plant(
@@ -52,20 +59,25 @@ def healthy_verdicts(system: Callable[[], System[Any]]) -> dict[str, Verdict]:
     return verdicts(system())
 
 
-def verdicts(system: System[Any], **options: Any) -> dict[str, Verdict]:
-    """Return the worst verdict for each function of a property, without those that have none.
-
-    options: those of `check_system`.
-    """
+def checked(system: System[Any], **options: Any) -> list[tuple[str, PropertyResult]]:
+    """Return each result with the name of the function of its property. options: those of `check_system`."""
     functions = {(part.name, part.doc): part.function.__name__ for part in system.properties}
+    result = check_system(system, sliced=False, audit=False, bounds=MOST, more_seconds=600.0, **options)
+    return [(functions[each.name, each.doc], each) for each in result.properties]
+
+
+def worst(results: Iterable[tuple[str, PropertyResult]]) -> dict[str, Verdict]:
+    """Return the worst verdict for each function of a property, without those that have none."""
     found: dict[str, Verdict] = {}
-    for result in check_system(
-        system, sliced=False, audit=False, bounds=MOST, more_seconds=600.0, **options
-    ).properties:
-        name = functions[result.name, result.doc]
+    for name, result in results:
         if result.verdict is not None and found.get(name, Verdict.PROVED) is Verdict.PROVED:
             found[name] = result.verdict
     return found
+
+
+def verdicts(system: System[Any], **options: Any) -> dict[str, Verdict]:
+    """Return the worst verdicts of a check. options: those of `check_system`."""
+    return worst(checked(system, **options))
 
 
 def refuted(found: Mapping[str, Verdict]) -> set[str]:

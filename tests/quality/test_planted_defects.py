@@ -7,23 +7,28 @@ from __future__ import annotations
 
 import pytest
 from planted import DEFECTS
-from planted.defect import Defect, healthy_verdicts, refuted, verdicts
+from planted.defect import Defect, checked, healthy_verdicts, refuted, verdicts, worst
 
 from clusterproof.checker.results.verdict import Verdict
+from clusterproof.models.kubernetes.components import faults
 from clusterproof.properties.catalogue import CATALOGUE
 from clusterproof.properties.restarts_in_outages import RESTARTS_IN_OUTAGES
 
 
 @pytest.mark.parametrize("defect", DEFECTS, ids=lambda defect: defect.name)
 def test_a_planted_defect_turns_its_properties_red(defect: Defect) -> None:
-    """A defect refutes exactly the properties that it names, and these are proved without it."""
+    """A defect refutes exactly the properties that it names, which are proved without it, and their blame names it."""
     healthy = healthy_verdicts(defect.system)
 
-    turned = refuted(verdicts(defect.planted())) - refuted(healthy)
+    results = checked(defect.planted())
+    turned = refuted(worst(results)) - refuted(healthy)
 
     # The healthy system lacks the part for a test's own actions: see test_restarts_in_outages.py.
     assert turned - {RESTARTS_IN_OUTAGES.function.__name__} == defect.red
     assert {name: healthy[name] for name in defect.red} == dict.fromkeys(defect.red, Verdict.PROVED)
+    traces = [trace for name, result in results if name in defect.red for trace in result.traces]
+    unnamed = [each.why.blame for each in traces if not any(name in " ".join(each.why.blame) for name in defect.names)]
+    assert not unnamed or faults.lose_disk in defect.instead  # no fault is blamed for a run that never recovers
 
 
 def test_every_property_can_fail() -> None:
