@@ -22,7 +22,7 @@ def replicas_beside_autoscaler(c: Cluster, a: AutoscalerId) -> Iterator[Diagnosi
         written = c.scope.deployments.get(DeploymentId(name), ())
     elif kind == "StatefulSet" and StatefulSetId(name) in c.scope.stateful_sets:
         written = c.scope.stateful_sets[StatefulSetId(name)].manifests
-    if not any(each.replicas_given for each in written):
+    if not written or not any(each.replicas_given for each in written):
         return
     source, which = written[-1].source, "The" if written[-1].replicas_given else "An earlier"
     happened = f"{which} manifest of {kind}/{name} sets spec.replicas, although HorizontalPodAutoscaler/{a} scales it."
