@@ -17,6 +17,8 @@ class Skipped(Enum):
     NEW_NODE = "new-node"
     """A run has ended with a pod for which an autoscaler may add a node."""
     NO_TIME = "no-time"
+    FEWER_WALKS = "fewer-walks"
+    """The time limit has ended the random walks before they had seen all their states."""
     FINDING = "finding"
     """A finding has ended the search before any mix of events."""
 
@@ -27,6 +29,10 @@ class PlayedScenarios:
 
     runs: int = 0
     steps: int = 0
+    walks: int = 0
+    """The random walks, which only a cluster with a test's own actions gets. They are not among the `runs`."""
+    walked_steps: int = 0
+    walked_states: int = 0
     crowded: int = 0
     """The runs that began with a crowded worker."""
     after_a_drain: int = 0
@@ -42,12 +48,15 @@ class PlayedScenarios:
         return cls(skipped=((workloads, why),))
 
     def __bool__(self) -> bool:
-        return bool(self.runs or self.skipped)
+        return bool(self.runs or self.walks or self.skipped)
 
     def __add__(self, other: PlayedScenarios) -> PlayedScenarios:
         return PlayedScenarios(
             runs=self.runs + other.runs,
             steps=self.steps + other.steps,
+            walks=self.walks + other.walks,
+            walked_steps=self.walked_steps + other.walked_steps,
+            walked_states=self.walked_states + other.walked_states,
             crowded=self.crowded + other.crowded,
             after_a_drain=self.after_a_drain + other.after_a_drain,
             overlapped=self.overlapped | other.overlapped,
@@ -55,7 +64,7 @@ class PlayedScenarios:
         )
 
     def to_json(self) -> dict[str, Any]:
-        """As JSON."""
+        """As JSON. The walks are counted in the coverage."""
         return {
             "runs": self.runs,
             "steps": self.steps,

@@ -3,7 +3,6 @@
 from __future__ import annotations
 
 from itertools import combinations
-from types import SimpleNamespace
 
 from clusterproof.checker.k8s.recovery.scenarios.sentences import sentence_of
 from clusterproof.checker.k8s.simulator.scenarios import MadeMove, Move
@@ -23,7 +22,7 @@ def test_the_first_sentence(snapshot):
     drain, crash = MadeMove(Move(kubectl.drain), ("n1",), ()), MadeMove(Move(faults.crash_container), ("db-a",), (web,))
     runs = ("", [web, db], STUCK), ("", [drain], HELD), ("n2", [drain], HELD), ("", [web, crash, drain], STUCK[:1])
     nodes = {WEB: ["n1", "n1"], DB: ["n1"]}
-    lines = [sentence_of(SimpleNamespace(drained=n, nodes=nodes), made, nodes, broken) for n, made, broken in runs]
+    lines = [sentence_of(made, nodes, broken, nodes, n) for n, made, broken in runs]
 
     snapshot("scenario-sentences.txt", "\n".join([*lines, ""]))
 
@@ -36,5 +35,7 @@ def test_what_was_played(snapshot):
     for some in ([], pairs[:2], pairs[:-1]):
         played = PlayedScenarios(runs=9, overlapped=frozenset(some))
         lines += scenario_lines(CheckResult(engine="", timing="", scenarios=played, coverage=object()))
+    walked = PlayedScenarios(runs=9, walks=1_200)
+    lines += scenario_lines(CheckResult(engine="", timing="", scenarios=walked, coverage=object()))
 
     snapshot("scenario-lines.txt", "\n".join([*lines, ""]))

@@ -30,6 +30,7 @@ from clusterproof.checker.k8s.recovery.room.whole_cluster import for_simulations
 from clusterproof.checker.k8s.recovery.room.witnesses import Witnesses
 from clusterproof.checker.k8s.recovery.scenarios.exploring import WrittenSearch
 from clusterproof.checker.k8s.recovery.scenarios.stage import SEVERAL
+from clusterproof.checker.k8s.recovery.scenarios.walking import STATES_PER_EXAMPLE
 from clusterproof.checker.k8s.recovery.untraced_shortages import with_untraced_shortages
 from clusterproof.checker.k8s.recovery.usual_placement import with_unusual_placements
 from clusterproof.checker.k8s.recovery.variants import Failure
@@ -102,13 +103,15 @@ def _with_scenarios(result: CheckResult, written: WrittenSearch) -> CheckResult:
     """The result of the single events, with the findings and the counts of the scenarios."""
     played, coverage = written.played, result.coverage
     assert coverage is not None
-    runs, seconds = coverage.walks + played.runs, work_clock.now() - written.started
-    coverage = attrs.evolve(coverage, examples=runs, walks=runs, steps=coverage.steps + played.steps, seconds=seconds)
+    runs, steps = coverage.walks + played.runs + played.walks, played.steps + played.walked_steps
+    coverage = attrs.evolve(coverage, examples=runs, walks=runs, steps=coverage.steps + steps)
+    seconds, seen = work_clock.now() - written.started, played.walked_states
+    coverage = attrs.evolve(coverage, seconds=seconds, seen=seen, at_least=seen)
     cut, properties = quoting("", PROVES_NOTHING), result.properties
     if was_interrupted():
         cut = INTERRUPTED
         properties = tuple(attrs.evolve(one, reason=cut) if one.found_nothing else one for one in properties)
-    exploration = Exploration(states=0, transitions=played.steps, stuttering=0, depth=0, seconds=0.0, cut=cut)
+    exploration = Exploration(states=0, transitions=steps, stuttering=0, depth=0, seconds=0.0, cut=cut)
     result = attrs.evolve(result, coverage=coverage, scenarios=played, explorations=(*result.explorations, exploration))
     assumptions = tuple(each for each in result.assumptions if each not in written.followed_waits)
     return joined(attrs.evolve(result, properties=(*properties, *written.results), assumptions=assumptions))
@@ -245,6 +248,7 @@ class ScenarioTrials:
     def of(self, traces: Sequence[Trace]) -> Trial:
         """Try the fixes of a finding."""
         first = attrs.evolve(self.first, properties=tuple(one for one in self.first.properties if one.traces))
+        # The finding of a walk has a summary, too.
         draws = any(each.summary or PLACEMENT in each.run["request"]["settings"] for each in traces)
         return trial_of(traces, first, partial(self._explored, draws=draws), self.update)
 
@@ -253,9 +257,11 @@ class ScenarioTrials:
         assert self.subject.prepare_changed is not None
         if work_clock.now() > self.until:
             raise NotTried(NO_TIME)
+        played = self.first.scenarios
+        examples = max(played.runs, played.walked_states // STATES_PER_EXAMPLE, MIN_TRIAL_EXAMPLES)
         search = attrs.evolve(
             self.search.until(self.until),
-            examples=self.search.examples or max(self.first.scenarios.runs, MIN_TRIAL_EXAMPLES),
+            examples=self.search.examples or examples,
             database=self.search.database and ReadOnlyDatabase(self.search.database),
             stop_at_first=False,
             stops_after_finding=False,
@@ -265,6 +271,6 @@ class ScenarioTrials:
             result = explore_events(changed, search, self.progress, draws=draws)
         except Exception as error:  # noqa: BLE001  (no trial may cost the user the verdict)
             raise NotTried(message_and_code(error)[0]) from None
-        if any(why is Skipped.NO_TIME for _, why in result.scenarios.skipped):
+        if any(why in (Skipped.NO_TIME, Skipped.FEWER_WALKS) for _, why in result.scenarios.skipped):
             raise NotTried(NO_TIME)
         return result

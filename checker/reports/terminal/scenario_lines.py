@@ -18,14 +18,17 @@ _SKIPPED = {
     Skipped.NEW_NODE: "Some scenarios for {} assume that an autoscaler adds a node.",
     Skipped.FINDING: "A finding ended the search before it had tried the scenarios with several events for {}.",
     Skipped.NO_TIME: "No time was left to combine events for {}. To reach them, set a higher --bound seconds=N.",
+    Skipped.FEWER_WALKS: "The time limit ended the random walks for {} early. For more, pass Bounds(seconds=N).",
 }
 
 
 def scenario_lines(result: CheckResult) -> Iterator[str]:
-    """The runs beside the proofs of a check, or the overlaps of a random search, and then the skipped groups."""
+    """The runs beside the proofs of a check, or the walks or overlaps of a random search, and then what was skipped."""
     played = result.scenarios
     if result.coverage is None and played.runs:
         yield _beside_proofs(played)
+    elif played.walks:  # they do not record which events have overlapped
+        yield f"The runs include {counted(played.walks, 'random walk')}, in which events strike between any two steps."
     elif result.coverage is not None and played and not result.traces:
         yield _overlaps({_as_shown(*pair) for pair in played.overlapped})
     yield from skipped_scenarios(result)

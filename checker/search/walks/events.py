@@ -9,6 +9,7 @@ from clusterproof.checker.search.shared.breadth_first import StepName
 from clusterproof.checker.search.walks.candidates import stem_of
 from clusterproof.checker.search.walks.context import WalkContext
 from clusterproof.checker.search.walks.schedule import is_disturbance
+from clusterproof.runtime.compiled import Compiled
 from clusterproof.runtime.instances import Instance, Step
 
 Events = frozenset[str]
@@ -49,7 +50,11 @@ def without_event(context: WalkContext, example: Counterexample, position: int) 
     row = example.path.rows[position]
     added = 0
     for wanted in stem[position + 1 :]:
-        while wanted[0] is context.compiled.clock and added < MAX_REACTIONS and (reaction := _reaction(context, row)):
+        while (
+            wanted[0] is context.compiled.clock
+            and added < MAX_REACTIONS
+            and (reaction := reaction_in(context.compiled, row))
+        ):
             steps.append((reaction.instance, reaction.label))
             row = reaction.row
             added += 1
@@ -57,7 +62,7 @@ def without_event(context: WalkContext, example: Counterexample, position: int) 
             steps.append(wanted)
             row = step.row
     while added < MAX_REACTIONS:
-        step = _reaction(context, row) or context.step_named(row, (context.compiled.clock, ""))
+        step = reaction_in(context.compiled, row) or context.step_named(row, (context.compiled.clock, ""))
         if step is None:
             break
         steps.append((step.instance, step.label))
@@ -66,8 +71,7 @@ def without_event(context: WalkContext, example: Counterexample, position: int) 
     return steps
 
 
-def _reaction(context: WalkContext, row: str) -> Step | None:
+def reaction_in(compiled: Compiled, row: str) -> Step | None:
     """The first step for which the clock has to wait."""
-    compiled = context.compiled
     steps = (step for step in compiled.steps(row).steps if step.instance is not compiled.clock)
     return next((step for step in steps if compiled.is_awaited(row, step)), None)

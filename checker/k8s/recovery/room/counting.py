@@ -49,10 +49,10 @@ def room_of(whole: WholeCluster, request: Request) -> Room | None:
     # In these cases, a full node does more than take a choice from the scheduler.
     if scope.scheduler != "any-feasible-node" or any(e.node_name or not can_score(e) for e in possible_specs(scope)):
         return None
-    return Room(load=load, needs=needs_in(whole, scope), size=_counted_size(request), growth=_growth_of(whole, load))
+    return Room(load=load, needs=needs_in(whole, scope), size=_counted_size(request), growth=growth_of(whole, load))
 
 
-def _growth_of(whole: WholeCluster, load: Load) -> Growth | None:
+def growth_of(whole: WholeCluster, load: Load) -> Growth | None:
     """The new nodes that a cluster may get; None if no pool can grow."""
     volumes = {each.metadata.name: each for each in whole.inputs.applied[0].persistent_volumes}
     pools = whole.present.pools if whole.request.nodes else ()
@@ -67,7 +67,7 @@ def counted_capacity(
         yield from counted_events(room.load, room.growth, whole, questions)
     elif whole.dumped.of_workload:  # each event may also happen without whatever the user has added
         load = load_of(whole, request)
-        yield from counted_events(load, _growth_of(whole, load), whole, questions)
+        yield from counted_events(load, growth_of(whole, load), whole, questions)
 
 
 def needs_in(whole: WholeCluster, scope: ClusterScope) -> dict[str, set[str]]:

@@ -15,6 +15,7 @@ from clusterproof.checker.k8s.recovery.alone import action_of, moves_for, one_pl
 from clusterproof.checker.k8s.recovery.plan import EventPlan, WorkloadGroup
 from clusterproof.checker.k8s.recovery.questions import Question
 from clusterproof.checker.k8s.recovery.room.bound import NO_EVENT
+from clusterproof.checker.k8s.recovery.room.counting import growth_of
 from clusterproof.checker.k8s.recovery.room.growth import Growth, Offer
 from clusterproof.checker.k8s.recovery.room.pods import Pods
 from clusterproof.checker.k8s.recovery.room.records import needs_new_nodes
@@ -24,6 +25,7 @@ from clusterproof.checker.request.request import AUTOSCALED
 from clusterproof.checker.search.simulator import LimitError
 from clusterproof.data_classes import define
 from clusterproof.groups import grouped
+from clusterproof.models.kubernetes.components import scheduler
 from clusterproof.models.kubernetes.components.effects import Effects
 from clusterproof.models.kubernetes.manifests import ManifestError
 from clusterproof.models.kubernetes.setup.initial.pod_pools import pod_pools
@@ -50,9 +52,21 @@ def with_new_nodes(plan: EventPlan, may_go_on: Callable[[], bool]) -> EventPlan:
 def waits_for_new_nodes(plan: EventPlan, group: WorkloadGroup, c: Cluster) -> bool:
     """Whether some pods have no node at the end of a run, and autoscalers may still add one for each workload."""
     growth = plan.room.growth if plan.room else None
-    if growth is None:
-        return False
+    return growth is not None and _may_get_nodes(growth, group, c)
 
+
+def lacks_only_new_nodes(plan: EventPlan, group: WorkloadGroup, c: Cluster) -> bool:
+    """The same with a test's own actions. These may leave a pod unbound although it fits, and then no node is added."""
+    waiting = [p for p, pod in c.pods.items() if pod.node is None and not pod.deleting]
+    if not (waiting and plan.whole.request.nodes) or any(
+        scheduler.would_fit(c, p, n) for p in waiting for n in c.nodes
+    ):
+        return False
+    growth = growth_of(plan.whole, plan.load())  # such a plan has no `room`
+    return growth is not None and _may_get_nodes(growth, group, c)
+
+
+def _may_get_nodes(growth: Growth, group: WorkloadGroup, c: Cluster) -> bool:
     def gets_a_node(pods: Pods) -> bool:
         return any(e.pool.more_like(e.like, group.new_nodes) for e in growth.offers(pods, NO_EVENT, pods.allowed))
 

@@ -1,4 +1,4 @@
-"""Tells the events of a failed scenario and their outcome in one sentence."""
+"""Tells the events of a failed run and their outcome in one sentence."""
 
 from __future__ import annotations
 
@@ -7,7 +7,7 @@ from collections.abc import Collection, Sequence
 
 from clusterproof.checker.k8s.cluster.facts.dependencies.checks import LOSE_ALL_PODS
 from clusterproof.checker.k8s.recovery.questions import CRASH, DRAIN, LOSS, OUTAGE, REBOOT, ROLLOUT
-from clusterproof.checker.k8s.recovery.scenarios.starts import Start
+from clusterproof.checker.k8s.simulator.given_placement import NodesOfPods
 from clusterproof.checker.k8s.simulator.scenarios import MadeMove
 from clusterproof.checker.results.result import PropertyKey
 from clusterproof.groups import grouped
@@ -30,20 +30,33 @@ _FAULTS = {
 _ROLLOUTS = frozenset(each.action for each in COMMANDS[ROLLOUT].steps)
 
 
-def sentence_of(start: Start, made: Sequence[MadeMove], struck: Collection[str], broken: Sequence[PropertyKey]) -> str:
+def sentence_of(
+    made: Sequence[MadeMove], struck: Collection[str], broken: Sequence[PropertyKey], nodes: NodesOfPods, drained: str
+) -> str:
     """Such as "If web and db are updated at the same time, neither rollout ends."
 
     struck: the workloads that do not recover, or that hold a drain.
+    nodes: where the pods are before the first move.
+    drained: as in `Start`.
     """
+    if not made:
+        return f"Even without an event, {_outcome(drained, made, broken)}."
     first, *others = _together(made)
     clauses = [_clause(first)]
-    crowded = [name for name in sorted(struck) if {(n,) for n in start.nodes[name]} == {made[0].target}]
-    if sum(len(start.nodes[name]) for name in crowded) > 1:
+    crowded = [name for name in sorted(struck) if {(n,) for n in nodes[name]} == {made[0].target}]
+    if sum(len(nodes[name]) for name in crowded) > 1:
         clauses[0] += f" while it runs all pods of {some_of(crowded)}"
-    if start.drained:
-        clauses[0] += f" after an earlier drain of {start.drained}"
-    clauses += (f"{_clause(each)} {'meanwhile' if each[0].during else 'afterwards'}" for each in others)
-    return f"If {', and '.join(clauses)}, {_outcome(start.drained, made, broken)}."
+    if drained:
+        clauses[0] += f" after an earlier drain of {drained}"
+    clauses += (f"{_clause(each)} {_when(each[0], made)}" for each in others)
+    return f"If {', and '.join(clauses)}, {_outcome(drained, made, broken)}."
+
+
+def _when(one: MadeMove, made: Sequence[MadeMove]) -> str:
+    first = next(each for each in made if (each.move.action, each.target) == (one.move.action, one.target))
+    if first is not one:
+        return "again"
+    return "meanwhile" if one.during else "afterwards"
 
 
 def _is_rollout(made: MadeMove) -> bool:

@@ -1,0 +1,111 @@
+"""Lets the ordinary explorer walk through the system of the scenarios, and reads the events from what it finds.
+
+A test's own action may go wrong only if an event strikes between two particular steps, which few scenarios do.
+"""
+
+from __future__ import annotations
+
+from collections.abc import Iterator, Sequence
+
+import attrs
+
+from clusterproof.checker import work_clock
+from clusterproof.checker.interrupts import was_interrupted
+from clusterproof.checker.k8s.recovery.alone import action_of
+from clusterproof.checker.k8s.recovery.questions import Question
+from clusterproof.checker.k8s.recovery.scenarios.stage import FailedWalk, Stage
+from clusterproof.checker.k8s.recovery.scenarios.starts import Start
+from clusterproof.checker.k8s.simulator.scenarios import MadeMove, Move
+from clusterproof.checker.results.result import CheckResult, PropertyResult
+from clusterproof.checker.results.scenarios import PlayedScenarios, Skipped
+from clusterproof.checker.results.stop_reason import StoppedBy, stopped_by
+from clusterproof.checker.results.trace import Trace
+from clusterproof.checker.results.verdict import Verdict
+from clusterproof.checker.running.one_search import OneSearch
+from clusterproof.checker.search.replay.replay import replay_steps, start_of, steps_named
+from clusterproof.checker.search.walks.events import reaction_in
+from clusterproof.errors import SpecError
+from clusterproof.models.kubernetes.api.refs import Ref
+from clusterproof.runtime.compiled import Compiled
+from clusterproof.runtime.instances import Instance
+
+STATES_PER_EXAMPLE = 500
+"""The walks see this many states for each mix that Hypothesis may draw, so that both take about the same time."""
+
+
+def failing_walks(stage: Stage, search: OneSearch, examples: int, end: float) -> list[FailedWalk]:
+    """The shrunk walks that refute something new. Raises SpecError if a function of the test raises an exception.
+
+    end: the time limit, by `work_clock.now`.
+    """
+    start = stage.starts.healthy[-1]
+    assert not start.drained  # the steps of that drain would be missing
+    names = {each.name for each in start.simulation.subject.system.properties}
+    states = min(filter(None, (examples * STATES_PER_EXAMPLE, search.bounds.states)))
+    last_state = stage.played.walked_states + states
+    while names and stage.played.walked_states < last_state and not was_interrupted():
+        if work_clock.now() >= end:
+            stage.played += PlayedScenarios.skipping(stage.group.workloads, Skipped.FEWER_WALKS)
+            break
+        bounds = attrs.evolve(search.bounds, states=last_state - stage.played.walked_states)
+        own = attrs.evolve(search, bounds=bounds, examples=None, stop_at_first=True).until(end)
+        result = own.result(attrs.evolve(start.simulation.subject, named=tuple(sorted(names))), None)
+        stage.played += _counts_of(result, stage.group.workloads)
+        refuted = _refuted(result)
+        failed = [each for one in refuted if one.key not in stage.starts.known for each in _counting(stage, start, one)]
+        if failed or not (refuted and search.stops_after_finding):
+            return failed
+        # A counterexample that does not count has ended the walks, and it would end them again.
+        names -= {one.name for one in refuted}
+    return []
+
+
+def _counts_of(result: CheckResult, workloads: tuple[str, ...]) -> PlayedScenarios:
+    coverage = result.coverage
+    assert coverage is not None
+    played = PlayedScenarios(walks=coverage.walks, walked_steps=coverage.steps, walked_states=coverage.seen)
+    if any(stopped_by(each.cut) is StoppedBy.SECONDS for each in result.explorations):
+        return played + PlayedScenarios.skipping(workloads, Skipped.FEWER_WALKS)
+    return played
+
+
+def _refuted(result: CheckResult) -> list[PropertyResult]:
+    """No scenario may meet the same error, so the test would pass without this exception."""
+    for one in result.properties:
+        if one.verdict is Verdict.ERROR:
+            raise SpecError(one.reason)
+    return [one for one in result.properties if one.verdict is Verdict.REFUTED]
+
+
+def _counting(stage: Stage, start: Start, one: PropertyResult) -> Iterator[FailedWalk]:
+    """The counterexamples of a result that would count in a scenario, too."""
+    for trace in one.traces:
+        walk = _read(stage, start, one, trace)
+        if stage.counts(one.name, trace, walk.made, walk.end):
+            yield walk
+
+
+def _read(stage: Stage, start: Start, one: PropertyResult, trace: Trace) -> FailedWalk:
+    """Follow a trace, and take its faults and commands for the moves of a scenario."""
+    compiled, player = Compiled(start.simulation.subject.system), start.simulation.player()
+    steps = steps_named(compiled, trace.run["steps"])
+    rows = replay_steps(compiled, start_of(compiled, trace.run), steps)
+    moves = [
+        (instance, row)
+        for (instance, _), row in zip(steps, rows, strict=False)
+        if instance.action in player.disturbances
+    ]
+    made = list[MadeMove]()
+    for instance, row in moves:
+        during = player.unfinished_moves(compiled.schema.state(row), made, reaction_in(compiled, row) is None)
+        made.append(MadeMove(_move_of(instance, stage.group.questions), instance.arguments[:1], during))
+    before, end = map(compiled.schema.state, (moves[0][1] if moves else rows[0], rows[-1]))
+    return FailedWalk(start=start, result=attrs.evolve(one, traces=(trace,)), made=made, before=before, end=end)
+
+
+def _move_of(instance: Instance, questions: Sequence[Question]) -> Move:
+    """The move of a rollout names its workload."""
+    assert instance.action is not None
+    rolled = (each.workload for each in questions if each.workload and action_of(each) is instance.action)
+    own = (name for name in rolled if (Ref.named(name).qualified_name,) == instance.arguments[:1])
+    return Move(instance.action, workload=next(own, ""))
