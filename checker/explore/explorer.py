@@ -62,6 +62,7 @@ def explore_scopes(
     workers: int = 1,
     progress: Callable[[Progress], None] | None = None,
     focus: Focus | None = None,
+    has_reactions: bool = False,
 ) -> CheckResult:
     """Search for counterexamples at random, in systems that differ in size or parameters.
 
@@ -75,6 +76,7 @@ def explore_scopes(
     show: the number of passing walks to show.
     workers: the number of cores to use. A seed gives the same findings with any number.
     focus: search by events, and count the time to compile the system.
+    has_reactions: whether many steps react to each event, so that a long search for a shorter path is in vain.
 
     Raises SpecError if a specification is wrong, or a name is unknown.
     """
@@ -101,7 +103,7 @@ def explore_scopes(
         progress=progress,
         focus=focus,
     )
-    _run(exploration, InMemoryExampleDatabase() if database is None else database)
+    _run(exploration, InMemoryExampleDatabase() if database is None else database, has_reactions=has_reactions)
     return results.result_of(exploration, profile_name=name)
 
 
@@ -118,7 +120,7 @@ def _overridden(
     )
 
 
-def _run(exploration: Exploration, database: ExampleDatabase) -> None:
+def _run(exploration: Exploration, database: ExampleDatabase, *, has_reactions: bool) -> None:
     """Try stored counterexamples, search, and shrink. One Ctrl-C ends the search, and another the shrinking."""
     first, stop = exploration.context(0), exploration.stop
     # A system without properties is searched for exceptions.
@@ -140,4 +142,4 @@ def _run(exploration: Exploration, database: ExampleDatabase) -> None:
             exploration.cut = INTERRUPTED
         exploration.walking_seconds = work_clock.now() - walking
     with deferred_interrupts() as interrupted:
-        shrink_findings(exploration, interrupted)
+        shrink_findings(exploration, interrupted, has_reactions=has_reactions)

@@ -5,6 +5,7 @@ A test's own action may go wrong only if an event strikes between two particular
 
 from __future__ import annotations
 
+import math
 from collections.abc import Iterator, Sequence
 
 import attrs
@@ -30,7 +31,9 @@ from clusterproof.runtime.compiled import Compiled
 from clusterproof.runtime.instances import Instance
 
 STATES_PER_EXAMPLE = 500
-"""The walks see this many states for each mix that Hypothesis may draw, so that both take about the same time."""
+"""The walks see this many states for each example of the search."""
+CONFIGURATIONS_PER_EXAMPLE = 0.5
+"""These usually suffice for those states. They end the walks in a cluster that has fewer."""
 
 
 def failing_walks(stage: Stage, search: OneSearch, examples: int, end: float) -> list[FailedWalk]:
@@ -42,13 +45,15 @@ def failing_walks(stage: Stage, search: OneSearch, examples: int, end: float) ->
     assert not start.drained  # the steps of that drain would be missing
     names = {each.name for each in start.simulation.subject.system.properties}
     states = min(filter(None, (examples * STATES_PER_EXAMPLE, search.bounds.states)))
-    last_state = stage.played.walked_states + states
+    last_state, configurations = stage.played.walked_states + states, math.ceil(examples * CONFIGURATIONS_PER_EXAMPLE)
     while names and stage.played.walked_states < last_state and not was_interrupted():
         if work_clock.now() >= end:
             stage.played += PlayedScenarios.skipping(stage.group.workloads, Skipped.FEWER_WALKS)
             break
         bounds = attrs.evolve(search.bounds, states=last_state - stage.played.walked_states)
-        own = attrs.evolve(search, bounds=bounds, examples=None, stop_at_first=True).until(end)
+        own = attrs.evolve(
+            search, bounds=bounds, examples=configurations, stop_at_first=True, has_reactions=True
+        ).until(end)
         result = own.result(attrs.evolve(start.simulation.subject, named=tuple(sorted(names))), None)
         stage.played += _counts_of(result, stage.group.workloads)
         refuted = _refuted(result)

@@ -19,7 +19,7 @@ from clusterproof.checker.k8s.recovery.cells import Owners, owners_in, repeats, 
 from clusterproof.checker.k8s.recovery.impossible import limits_of_event
 from clusterproof.checker.k8s.recovery.plan import EventPlan, Promise, WorkloadGroup
 from clusterproof.checker.k8s.recovery.planning import with_its_guards
-from clusterproof.checker.k8s.recovery.questions import Question
+from clusterproof.checker.k8s.recovery.questions import CRASH, CRASH_EVENT, OUTAGE, Question
 from clusterproof.checker.k8s.recovery.room.records import no_room
 from clusterproof.checker.k8s.recovery.room.whole_cluster import WholeSearch
 from clusterproof.checker.k8s.recovery.searches.excuse_search import (
@@ -65,6 +65,7 @@ from clusterproof.properties.needed_excuses import NEEDS_NO_EXCUSE
 from clusterproof.properties.own import workload_of
 from clusterproof.properties.workloads import CONVERGE
 from clusterproof.system import Bounds
+from clusterproof.wording import dashed
 
 EXCEEDS_THE_MODEL = StopReason("There are too many pods or objects for this command. Use clusterproof drill instead.")
 UNKNOWN_EFFECTS = StopReason(
@@ -278,7 +279,7 @@ class EventSearch:
         simulated, owners = {one.key for one in properties}, owners_in(constants)
         for one in result.properties:
             if one.key not in simulated:
-                traces = (_with_event(each, self.question) for each in one.traces)
+                traces = (_with_event(each, self.plan, self.question) for each in one.traces)
                 standing = tuple(each for each in one.limits if each not in self.lifted)
                 own = attrs.evolve(one, traces=tuple(traces), reason=self._reason(one, result), limits=standing)
                 properties.append(limited(own, (*limits, *self._voiding(one, owners))))
@@ -468,6 +469,10 @@ def _is_proved(found: EventResult) -> bool:
     return {one.verdict for one in found.result.properties} - {None} == {Verdict.PROVED}
 
 
-def _with_event(trace: Trace, question: Question) -> Trace:
-    """Blame the event, unless a placement is broken without any."""
+def _with_event(trace: Trace, plan: EventPlan, question: Question) -> Trace:
+    """Blame the event, unless a placement is broken without any. A crash beside an outage is an event of its own."""
+    if question.start == OUTAGE and plan.crashes_in_outages:
+        events = {OUTAGE: question.event, CRASH: CRASH_EVENT}
+        if happened := tuple(events[name] for each in trace.steps if (name := dashed(each.action)) in events):
+            return attrs.evolve(trace, events=happened)
     return attrs.evolve(trace, events=(question.event,)) if any(map(is_event, trace.steps)) else trace

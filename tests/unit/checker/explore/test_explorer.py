@@ -271,7 +271,7 @@ def test_what_was_found_is_tried_first():
 def test_nothing_is_lost_when_a_run_is_killed(monkeypatch):
     """A counterexample is stored before it is shortened, so that the next run finds it even if this one is killed."""
 
-    def killed(*_: object) -> None:
+    def killed(*_: object, **__: object) -> None:
         raise RuntimeError("killed")
 
     database = InMemoryExampleDatabase()

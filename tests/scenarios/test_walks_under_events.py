@@ -1,0 +1,280 @@
+"""With a test's own actions, `explore` lets events strike between any two steps, and `check` says that it does not."""
+
+from __future__ import annotations
+
+import warnings
+from typing import Any
+from unittest.mock import Mock
+
+import pytest
+import yaml
+from support.kubernetes.builder import apart, node, service, thing, workload
+
+from clusterproof import Bounds, Claims, Component, SpecError, always, claim, label, process, require, weak
+from clusterproof.checker.k8s.recovery.scenarios import exploring
+from clusterproof.checker.reports.terminal.scenario_lines import scenario_lines
+from clusterproof.checker.results.scenarios import Skipped
+from clusterproof.checker.results.trial import Effect
+from clusterproof.checker.results.verdict import Verdict
+from clusterproof.checker.running.one_search import OneSearch
+from clusterproof.checker.testing.building import source_of
+from clusterproof.checker.testing.in_tests import check_source, explore_source
+from clusterproof.testing import (
+    Cluster,
+    PropertyFailed,
+    SpecWarning,
+    assert_fixed,
+    built_in,
+    check,
+    explore,
+    plant,
+    pods_of,
+    replay,
+    system_from,
+)
+
+pytestmark = pytest.mark.slow
+
+WEB, CONVERGE, SURVIVE = "Deployment/web", "replicas-converge", "running-workloads-survive-control-plane-loss"
+OUTAGE, CRASH = "control-plane-away", "container-crash"
+NO_HURRY = Bounds(seconds=600)
+
+
+@pytest.fixture
+def without_mixes(monkeypatch):
+    """Leave out the mixes, so that only a walk can find what no single event shows."""
+    monkeypatch.setattr(exploring, "failing_mix", lambda *_, **__: None)
+
+
+def is_up(c: Cluster) -> bool:
+    """Return whether the machine of the control plane runs."""
+    return c.machines["managed-control-plane"].up
+
+
+def has_exited(c: Cluster) -> bool:
+    """Return whether a container of web is down."""
+    return any(p in c.containers and c.containers[p].state.value == "exited" for p in pods_of(c, WEB))
+
+
+def web(*components: Any, events: Any = OUTAGE, **options: Any) -> Any:
+    """Return a cluster with one pod on one worker."""
+    options = {"manifests": [workload(replicas=1)], "settings": {"workers": 1}, **options}
+    return system_from(events=events, components=components, **options)
+
+
+def explored(system: Any, examples: int = 10, bounds: Bounds = NO_HURRY) -> Any:
+    """Return the result of `explore`, even if it fails."""
+    return explore_source(source_of(system), None, OneSearch(bounds=bounds, examples=examples, seed=1))[0]
+
+
+def refuted_cells(result: Any) -> set[tuple[str, str]]:
+    """Return the workload and the event of each refuted cell."""
+    return {each.key for each in result.cells if each.verdict is Verdict.REFUTED}
+
+
+def sweeper(react: Any) -> Any:
+    """Return a process that reacts if the control plane stops again just after it has returned."""
+
+    @process(fair=weak)
+    async def sweep(c: Cluster) -> None:
+        await label("lost")
+        require(not is_up(c))
+        await label("back")
+        require(is_up(c))
+        await label("list")
+        if not is_up(c):
+            react(c)
+
+    return sweep
+
+
+def remove_containers(c: Cluster) -> None:
+    """Take a failed list for an empty one."""
+    for p in pods_of(c, WEB):
+        if p in c.containers:
+            del c.containers[p]
+
+
+def do_nothing(_: Cluster) -> None:
+    """Leave the cluster alone."""
+
+
+@pytest.mark.usefixtures("without_mixes")
+def test_a_finding_has_its_events_and_can_be_pinned(tmp_path):
+    """It is told like that of a scenario, and its trace fails on the flawed process only."""
+    flawed, mended = web(sweeper(remove_containers)), web(sweeper(do_nothing))
+
+    result = explored(flawed)
+    with pytest.raises(PropertyFailed, match=f"REFUTED {SURVIVE}"):
+        explore(flawed, examples=10, bounds=NO_HURRY, seed=1, database=None, out=tmp_path)
+
+    (trace,), (file,) = result.traces, tmp_path.glob("*.json")
+    assert (trace.events, refuted_cells(result)) == ((OUTAGE, OUTAGE), {(WEB, "combined")})
+    assert trace.summary == f"If the control plane stops, and the control plane stops again, {SURVIVE} does not hold."
+    assert not replay(flawed, file)[-1].containers
+    with pytest.raises(AssertionError):
+        assert_fixed(flawed, file)
+    assert_fixed(mended, file)
+
+
+def test_the_walks_of_a_mended_process_are_counted():
+    """They are among the random runs, and only a cluster with own actions gets them."""
+    result, plain = (explored(web(*own), examples=2) for own in ([sweeper(do_nothing)], []))
+
+    played = result.scenarios
+    assert not result.traces
+    assert not played.skipped
+    assert result.coverage.walks > played.walks + played.runs > played.runs
+    assert f"{played.walks:,} random walks" in next(scenario_lines(result))
+    assert (plain.scenarios.walks, plain.coverage.seen) == (0, 0)
+
+
+def test_a_time_limit_that_ends_the_walks_is_named():
+    """No machine sees that many states in two seconds."""
+    result = explored(web(sweeper(do_nothing), events="all"), examples=10**6, bounds=Bounds(seconds=2))
+
+    assert {Skipped.FEWER_WALKS, Skipped.NO_TIME} & {why for _, why in result.scenarios.skipped}
+
+
+def test_check_proves_one_event_at_a_time_and_says_so():
+    """The flaw needs two outages. The warning fails no test, and a cluster without own actions gets none."""
+    with pytest.warns(SpecWarning, match="one event at a time.*explore"):
+        check(web(sweeper(remove_containers)))
+    with warnings.catch_warnings(record=True, action="error") as shown:
+        check(web(sweeper(do_nothing)))
+        check(web())
+
+    assert len(shown) == 1
+
+
+@pytest.mark.usefixtures("without_mixes")
+def test_an_exception_in_a_walk_fails_the_test():
+    """No single event reaches it."""
+
+    def divide(c: Cluster) -> None:
+        c.deployments["web"].replicas = 1 // len(c.nodes.keys() & ())
+
+    with pytest.raises(SpecError, match="ZeroDivisionError"):
+        explored(web(sweeper(divide)))
+
+
+def cordoner(*, uncordons: bool) -> Any:
+    """Return a process that cordons the idle worker if a container exits again just after its restart."""
+
+    @process(fair=weak)
+    async def guard(c: Cluster) -> None:
+        await label("watch")
+        require(has_exited(c))
+        await label("look")
+        require(any(c.pods[p].restarts for p in pods_of(c, WEB)))
+        await label("act")
+        if has_exited(c):
+            for n in ("worker-1", "worker-2"):
+                c.nodes[n].unschedulable = all(c.pods[p].node != n for p in pods_of(c, WEB))
+        await label("undo")
+        if uncordons:
+            for n in ("worker-1", "worker-2"):
+                c.nodes[n].unschedulable = False
+
+    return guard
+
+
+@pytest.mark.usefixtures("without_mixes")
+def test_the_fix_for_a_finding_is_tried_by_walks(monkeypatch):
+    """A rollout without a surge needs no second worker. Single events would pass with any fix."""
+    walks = Mock(wraps=exploring.failing_walks)
+    monkeypatch.setattr(exploring, "failing_walks", walks)
+    options = {
+        "events": [CRASH, "rollout"],
+        "manifests": [workload(replicas=1, pod=apart())],
+        "settings": {"workers": 2},
+    }
+
+    result = explored(web(cordoner(uncordons=False), **options))
+
+    (trace,) = result.traces
+    assert (trace.codes, refuted_cells(result)) == (("unschedulable",), {(WEB, "combined")})
+    assert sorted(trace.events) == [CRASH, CRASH, "rollout"]
+    assert f"{WEB} is updated" in trace.summary
+    assert (trace.why.trial.effect, walks.call_count) == (Effect.UNDECIDED, 2)
+    assert not explored(web(cordoner(uncordons=True), **options), examples=4).traces
+
+
+def with_restarts(system: Any, condition: Any) -> Any:
+    """Return a cluster whose kubelet restarts a container only under a condition."""
+
+    def restart(c, n, p):
+        require(p in c.containers and condition(c, p))
+        built_in("kubelet.restart_container").function(c, n, p)
+
+    return plant(system, replace={"kubelet.restart_container": restart})
+
+
+@pytest.mark.usefixtures("without_mixes")
+def test_survival_is_not_blamed_without_an_outage():
+    """A kubelet that restarts a container only once is refuted by two crashes, and the replicas are the finding."""
+    once = with_restarts(web(events=[OUTAGE, CRASH]), lambda c, p: not (is_up(c) and c.containers[p].crashes))
+
+    traces = explored(once).traces
+
+    assert [(each.property_name, each.events) for each in traces] == [(CONVERGE, (CRASH, CRASH))]
+
+
+@pytest.mark.usefixtures("without_mixes")
+@pytest.mark.parametrize(("cores", "cells"), [(8, set()), (6, {(WEB, "combined")})])
+def test_a_pod_may_wait_for_an_autoscaler(cores, cells, tmp_path):
+    """A rollout after the loss of a worker needs a fourth node, which only the larger NodePool may add."""
+    nodes = [node(f"main-{n}", {"karpenter.sh/nodepool": "main"}, {"cpu": 2}) for n in range(3)]
+    pool = thing("NodePool", "main", "karpenter.sh/v1", spec={"limits": {"cpu": cores}})
+    (file := tmp_path / "nodes.yaml").write_text(yaml.safe_dump_all([*nodes, pool]))
+    idle = Component("idle", fair=weak)
+
+    @idle.action
+    def uncordon(c: Cluster) -> None:
+        c.nodes["main-0"].unschedulable = False
+
+    manifests = [workload(replicas=2, pod=apart())]
+    result = explored(web(idle, events=["worker-lost", "rollout"], manifests=manifests, nodes=file, settings={}), 6)
+
+    assert refuted_cells(result) == cells
+    assert cells or Skipped.NEW_NODE in {why for _, why in result.scenarios.skipped}
+
+
+def checked(system: Any) -> Any:
+    """Return the result of `check`, even if it fails."""
+    return check_source(source_of(system), None, None, "auto", reductions=True)[0]
+
+
+def test_a_changed_kubelet_meets_a_crash_during_the_outage():
+    """Each trace names just the events that it has."""
+    waiting, never, mended = (
+        checked(with_restarts(web(), each)) for each in (lambda c, _: is_up(c), lambda *_: False, lambda *_: True)
+    )
+
+    assert [(each.property_name, each.events) for each in waiting.traces] == [(SURVIVE, (OUTAGE, CRASH))]
+    assert refuted_cells(waiting) == {(WEB, OUTAGE)}
+    assert (never.traces[0].property_name, never.traces[0].events) == (CONVERGE, (CRASH,))
+    assert [each.verdict for each in mended.cells] == [Verdict.PROVED]
+    assert "budget crash-container: 1" in mended.assumptions
+
+
+@always
+def never_exits(c: Cluster) -> Claims:
+    """No container of web is ever down."""
+    yield claim(not has_exited(c), "no container exits")
+
+
+@pytest.mark.parametrize(
+    "options",
+    [
+        {"properties": [never_exits]},
+        {"properties": ["service-available"], "manifests": [workload(replicas=1), service()]},
+        {"faults": {"crash-container": 0}},
+    ],
+    ids=["own property", "service-available", "no crash"],
+)
+def test_other_questions_get_no_crash(options):
+    """A crash of the only container would refute them with any kubelet."""
+    result = checked(with_restarts(web(**options), lambda c, _: is_up(c)))
+
+    assert [each.verdict for each in result.cells] == [Verdict.PROVED]
