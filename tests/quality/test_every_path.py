@@ -39,30 +39,11 @@ EXCEPTIONS = {
             "a node flushes its rules without an apiserver, and without a clock",
         ),
     ),
-    "the bug is an endless loop within one instant, which a scenario either leaves or gives up": (
+    "the bug is an endless loop within one instant, which a scenario or a walk either leaves or gives up": (
         (EXPLORE_EVENTS,),
-        (
-            "the garbage collector collects a pod of an orphan",
-            "the scheduler binds a pod twice",
-            "a deletionTimestamp is cleared",
-            "pods are created in a namespace that is being deleted",
-        ),
+        ("the scheduler binds a pod twice", "a deletionTimestamp is cleared"),
     ),
-    "the outage has to begin between two particular steps of one instant, which few scenarios hit": (
-        (EXPLORE_EVENTS,),
-        (
-            "the EndpointSlice controller writes without an apiserver",
-            "the node lifecycle controller writes without an apiserver",
-        ),
-    ),
-    "scenarios sample the placements, and all take the same steps in the first instant": (
-        (EXPLORE_EVENTS,),
-        (
-            "a drain waits for pods that came later",
-            "an index has two pods",
-            "the Job controller writes without an apiserver",
-        ),
-    ),
+    "scenarios and walks sample the placements": ((EXPLORE_EVENTS,), ("a drain waits for pods that came later",)),
 }
 """For each reason, the paths that do not find some defects."""
 

@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 import warnings
+from pathlib import Path
 from typing import Any
 from unittest.mock import Mock
 
@@ -10,8 +11,9 @@ import pytest
 import yaml
 from support.kubernetes.builder import apart, node, service, thing, workload
 
-from clusterproof import Bounds, Claims, Component, SpecError, always, claim, label, process, require, weak
-from clusterproof.checker.k8s.recovery.scenarios import exploring
+from clusterproof import Bounds, Claims, SpecError, always, claim, label, process, require, weak
+from clusterproof.checker.k8s.recovery.scenarios import exploring, mixing
+from clusterproof.checker.k8s.simulator.scenarios import Scenario
 from clusterproof.checker.reports.terminal.scenario_lines import scenario_lines
 from clusterproof.checker.results.scenarios import Skipped
 from clusterproof.checker.results.trial import Effect
@@ -42,8 +44,8 @@ NO_HURRY = Bounds(seconds=600)
 
 @pytest.fixture
 def without_mixes(monkeypatch):
-    """Leave out the mixes, so that only a walk can find what no single event shows."""
-    monkeypatch.setattr(exploring, "failing_mix", lambda *_, **__: None)
+    """Take the events out of the mixes, so that only a walk can find what no single event shows."""
+    monkeypatch.setattr(mixing, "chosen_scenario", lambda *_, **__: Scenario())
 
 
 def is_up(c: Cluster) -> bool:
@@ -196,7 +198,7 @@ def test_the_fix_for_a_finding_is_tried_by_walks(monkeypatch):
     assert (trace.codes, refuted_cells(result)) == (("unschedulable",), {(WEB, "combined")})
     assert sorted(trace.events) == [CRASH, CRASH, "rollout"]
     assert f"{WEB} is updated" in trace.summary
-    assert (trace.why.trial.effect, walks.call_count) == (Effect.UNDECIDED, 2)
+    assert (trace.why.trial.effect, walks.call_count) == (Effect.NOT_FOUND, 2)
     assert not explored(web(cordoner(uncordons=True), **options), examples=4).traces
 
 
@@ -220,24 +222,35 @@ def test_survival_is_not_blamed_without_an_outage():
     assert [(each.property_name, each.events) for each in traces] == [(CONVERGE, (CRASH, CRASH))]
 
 
-@pytest.mark.usefixtures("without_mixes")
-@pytest.mark.parametrize(("cores", "cells"), [(8, set()), (6, {(WEB, "combined")})])
-def test_a_pod_may_wait_for_an_autoscaler(cores, cells, tmp_path):
-    """A rollout after the loss of a worker needs a fourth node, which only the larger NodePool may add."""
-    nodes = [node(f"main-{n}", {"karpenter.sh/nodepool": "main"}, {"cpu": 2}) for n in range(3)]
+def autoscaled(folder: Path, cores: int, *components: Any) -> Any:
+    """Return a cluster whose rollout needs both workers, in a NodePool with a limit. A worker has two cores."""
+    nodes = [node(f"worker-{n}", {"karpenter.sh/nodepool": "main"}, {"cpu": 2}) for n in (1, 2)]
     pool = thing("NodePool", "main", "karpenter.sh/v1", spec={"limits": {"cpu": cores}})
-    (file := tmp_path / "nodes.yaml").write_text(yaml.safe_dump_all([*nodes, pool]))
-    idle = Component("idle", fair=weak)
+    (file := folder / "nodes.yaml").write_text(yaml.safe_dump_all([*nodes, pool]))
+    manifests = [workload(replicas=1, pod=apart())]
+    return web(*components, events=[CRASH, "rollout"], manifests=manifests, nodes=file, settings={})
 
-    @idle.action
-    def uncordon(c: Cluster) -> None:
-        c.nodes["main-0"].unschedulable = False
 
-    manifests = [workload(replicas=2, pod=apart())]
-    result = explored(web(idle, events=["worker-lost", "rollout"], manifests=manifests, nodes=file, settings={}), 6)
+@pytest.mark.parametrize(("cores", "cells"), [(6, set()), (4, {(WEB, "combined")})])
+def test_a_pod_may_wait_for_an_autoscaler(cores, cells, tmp_path):
+    """A cordon that stays holds up the rollout only if the NodePool may not add a node."""
+    result = explored(autoscaled(tmp_path, cores, cordoner(uncordons=False)))
 
     assert refuted_cells(result) == cells
     assert cells or Skipped.NEW_NODE in {why for _, why in result.scenarios.skipped}
+
+
+@pytest.mark.usefixtures("without_mixes")
+def test_no_autoscaler_helps_a_pod_that_fits(tmp_path):
+    """This scheduler binds no pod after a restart of another one."""
+
+    def bind(c, p):
+        require(not any(c.pods[each].restarts for each in pods_of(c, WEB)))
+        built_in("scheduler.bind").function(c, p)
+
+    result = explored(plant(autoscaled(tmp_path, 6), replace={"scheduler.bind": bind}))
+
+    assert refuted_cells(result) == {(WEB, "combined")}
 
 
 def checked(system: Any) -> Any:
