@@ -32,7 +32,7 @@ from clusterproof.runtime.instances import Instance
 
 STATES_PER_EXAMPLE = 500
 """The walks see this many states for each example of the search."""
-CONFIGURATIONS_PER_EXAMPLE = 0.5
+CONFIGURATIONS_PER_EXAMPLE = 0.6
 """These usually suffice for those states. They end the walks in a cluster that has fewer."""
 
 
