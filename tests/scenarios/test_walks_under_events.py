@@ -11,7 +11,7 @@ import pytest
 import yaml
 from support.kubernetes.builder import apart, node, service, thing, workload
 
-from clusterproof import Bounds, Claims, SpecError, always, claim, label, process, require, weak
+from clusterproof import Bounds, Claims, SpecError, always, choose, claim, label, process, require, weak
 from clusterproof.checker.k8s.recovery.scenarios import exploring, mixing
 from clusterproof.checker.k8s.simulator.scenarios import Scenario
 from clusterproof.checker.reports.terminal.scenario_lines import scenario_lines
@@ -28,6 +28,7 @@ from clusterproof.testing import (
     assert_fixed,
     built_in,
     check,
+    delete_pod,
     explore,
     plant,
     pods_of,
@@ -158,6 +159,33 @@ def test_an_exception_in_a_walk_fails_the_test():
 
     with pytest.raises(SpecError, match="ZeroDivisionError"):
         explored(web(sweeper(divide)))
+
+
+def racing(*, waits: bool) -> Any:
+    """Return a cluster in which one process cordons the worker, and another lifts that cordon and deletes the pod."""
+
+    @process(fair=weak)
+    async def closer(c: Cluster) -> None:
+        await label("cordon")
+        c.nodes["worker-1"].unschedulable = True
+
+    @process(fair=weak)
+    async def opener(c: Cluster) -> None:
+        await label("uncordon")
+        require(is_up(c) and (c.nodes["worker-1"].unschedulable or not waits))
+        c.nodes["worker-1"].unschedulable = False
+        delete_pod(c, choose(pods_of(c, WEB)))
+
+    return web(closer, opener, events=[OUTAGE, CRASH])
+
+
+def test_a_race_without_an_event_refutes_every_column():
+    """Scenarios begin after the first instant, whose steps they take in only one order."""
+    result = explored(racing(waits=False))
+
+    assert [(e.events, e.summary) for e in result.traces] == [((), f"Even without an event, {WEB} never recovers.")]
+    assert refuted_cells(result) == {(WEB, OUTAGE), (WEB, CRASH)}
+    assert not explored(racing(waits=True), examples=2).traces
 
 
 def cordoner(*, uncordons: bool) -> Any:
