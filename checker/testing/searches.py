@@ -100,8 +100,7 @@ def explore(
         properties: the names of the properties to check; default: all.
         bounds: seconds, states and depth; default: those of the profile. A fault that no run has tried gives a
             SpecWarning. Below `@given`, limit the states, which do not depend on the machine's speed.
-        examples: the most that Hypothesis draws; with events, the mixes for each group. With events and your own
-            actions, random walks also see up to 500 states for each. The time limit still applies.
+        examples: the most that Hypothesis draws; with events, the mixes for each group. The time limit still applies.
         profile: "dev", "ci" or "nightly"; default: "ci" if Hypothesis' settings derandomize, as in CI, else "dev".
         seed: the seed of all random choices; default: that of --hypothesis-seed, else 0 for "ci", else a new one.
         database: keeps counterexamples, to try them first next time; default: that of Hypothesis' settings.

@@ -104,7 +104,7 @@ def do_nothing(_: Cluster) -> None:
 
 @pytest.mark.usefixtures("without_mixes")
 def test_a_finding_has_its_events_and_can_be_pinned(tmp_path):
-    """It is told like that of a scenario, and its trace fails on the flawed process only."""
+    """The finding of a walk is told like that of a scenario, and its trace fails on the flawed process only."""
     flawed, mended = web(sweeper(remove_containers)), web(sweeper(do_nothing))
 
     result = explored(flawed)
@@ -121,7 +121,7 @@ def test_a_finding_has_its_events_and_can_be_pinned(tmp_path):
 
 
 def test_the_walks_of_a_mended_process_are_counted():
-    """They are among the random runs, and only a cluster with own actions gets them."""
+    """The walks are among the random runs, and only a cluster with own actions gets them."""
     result, plain = (explored(web(*own), examples=2) for own in ([sweeper(do_nothing)], []))
 
     played = result.scenarios
@@ -133,14 +133,14 @@ def test_the_walks_of_a_mended_process_are_counted():
 
 
 def test_a_time_limit_that_ends_the_walks_is_named():
-    """No machine sees that many states in two seconds."""
+    """The result says that the time was too short for the states that were asked for."""
     result = explored(web(sweeper(do_nothing), events="all"), examples=10**6, bounds=Bounds(seconds=2))
 
     assert {Skipped.FEWER_WALKS, Skipped.NO_TIME} & {why for _, why in result.scenarios.skipped}
 
 
 def test_check_proves_one_event_at_a_time_and_says_so():
-    """The flaw needs two outages. The warning fails no test, and a cluster without own actions gets none."""
+    """A flaw that needs two outages passes with a warning, which fails no test and needs own actions."""
     with pytest.warns(SpecWarning, match="one event at a time.*explore"):
         check(web(sweeper(remove_containers)))
     with warnings.catch_warnings(record=True, action="error") as shown:
@@ -152,7 +152,7 @@ def test_check_proves_one_event_at_a_time_and_says_so():
 
 @pytest.mark.usefixtures("without_mixes")
 def test_an_exception_in_a_walk_fails_the_test():
-    """No single event reaches it."""
+    """An exception that no single event reaches is raised as a SpecError."""
 
     def divide(c: Cluster) -> None:
         c.deployments["web"].replicas = 1 // len(c.nodes.keys() & ())
@@ -180,7 +180,7 @@ def racing(*, waits: bool) -> Any:
 
 
 def test_a_race_without_an_event_refutes_every_column():
-    """Scenarios begin after the first instant, whose steps they take in only one order."""
+    """Walks find a race in the first instant, whose steps all scenarios take in the same order."""
     result = explored(racing(waits=False))
 
     assert [(e.events, e.summary) for e in result.traces] == [((), f"Even without an event, {WEB} never recovers.")]
@@ -211,7 +211,7 @@ def cordoner(*, uncordons: bool) -> Any:
 
 @pytest.mark.usefixtures("without_mixes")
 def test_the_fix_for_a_finding_is_tried_by_walks(monkeypatch):
-    """A rollout without a surge needs no second worker. Single events would pass with any fix."""
+    """The patched manifests get walks again, because single events would pass with any fix."""
     walks = Mock(wraps=exploring.failing_walks)
     monkeypatch.setattr(exploring, "failing_walks", walks)
     options = {
@@ -270,7 +270,7 @@ def test_a_pod_may_wait_for_an_autoscaler(cores, cells, tmp_path):
 
 @pytest.mark.usefixtures("without_mixes")
 def test_no_autoscaler_helps_a_pod_that_fits(tmp_path):
-    """This scheduler binds no pod after a restart of another one."""
+    """A scheduler that leaves a pod unbound is refuted, although the NodePool may grow."""
 
     def bind(c, p):
         require(not any(c.pods[each].restarts for each in pods_of(c, WEB)))
@@ -287,7 +287,7 @@ def checked(system: Any) -> Any:
 
 
 def test_a_changed_kubelet_meets_a_crash_during_the_outage():
-    """Each trace names just the events that it has."""
+    """A kubelet that waits for the control plane is refuted, and each trace names just the events that it has."""
     waiting, never, mended = (
         checked(with_restarts(web(), each)) for each in (lambda c, _: is_up(c), lambda *_: False, lambda *_: True)
     )
@@ -315,7 +315,7 @@ def never_exits(c: Cluster) -> Claims:
     ids=["own property", "service-available", "no crash"],
 )
 def test_other_questions_get_no_crash(options):
-    """A crash of the only container would refute them with any kubelet."""
+    """No container crashes if the test forbids that, or has a property that a crash refutes with any kubelet."""
     result = checked(with_restarts(web(**options), lambda c, _: is_up(c)))
 
     assert [each.verdict for each in result.cells] == [Verdict.PROVED]
