@@ -8,7 +8,7 @@ from __future__ import annotations
 
 from collections.abc import Iterator
 
-from clusterproof.models.kubernetes.components import node_objects, scheduler
+from clusterproof.models.kubernetes.components import daemonset_controller, node_objects, scheduler
 from clusterproof.models.kubernetes.components.lost_zones import nodes_in_zone_of, worker_of_each_zone
 from clusterproof.models.kubernetes.decisions.node_lifecycle import zone_name
 from clusterproof.models.kubernetes.decisions.tolerations import find_untolerated_taint
@@ -108,7 +108,10 @@ def daemon_rollouts_blocked(c: Cluster) -> Iterator[Diagnosis]:
         down = [n for n, own in pods.items() if own and not c.machines[n].up]
         old = any(pod.owner != daemon_set.template for n, own in pods.items() if n not in down for pod in own)
         manifest = c.scope.daemon_sets[d].manifests[-1]
-        if down and old and manifest.strategy == "RollingUpdate":
+        if not (down and old and manifest.strategy == "RollingUpdate"):
+            continue
+        _, may_be_unavailable = daemonset_controller.allowance(c, d)
+        if len(down) >= may_be_unavailable:
             field = "spec.updateStrategy.rollingUpdate.maxUnavailable"
             words = f"Set {field} to {len(down) + 1} or more. {alternative(SuggestedChange(delete_node_advice(*down)))}"
             text = edit(head_of_workload(manifest), field, len(down) + 1, words)

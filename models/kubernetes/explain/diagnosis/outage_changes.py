@@ -14,6 +14,7 @@ from clusterproof.models.kubernetes.api import DaemonSet, Deployment, NodeSpec, 
 from clusterproof.models.kubernetes.api.operators import MAY_RUN_TWICE
 from clusterproof.models.kubernetes.api.refs import Ref
 from clusterproof.models.kubernetes.api.topology import HOSTNAME
+from clusterproof.models.kubernetes.components.endpoints import listens
 from clusterproof.models.kubernetes.decisions.percent import max_unavailable
 from clusterproof.models.kubernetes.decisions.scheduling.node_affinity import required_node_affinity_matches
 from clusterproof.models.kubernetes.decisions.statefulset import POD_NAME
@@ -59,7 +60,7 @@ def _code(c: Cluster, target: Target, own: Sequence[PodId]) -> str:
     if (lost or drained) and workers_for(c, spec) == 1 < len(_workers(c)):
         return codes.PINNED
     if not (lost or crashed or drained) and isinstance(manifest, Deployment):
-        return _code_of_release(target, manifest)
+        return _code_of_release(c, target, manifest, own)
     if isinstance(manifest, Pod) or replicas_of(manifest) == 1:
         return _code_of_one_replica(target)
     if lost and on_one_lost_node(c, own):
@@ -68,12 +69,13 @@ def _code(c: Cluster, target: Target, own: Sequence[PodId]) -> str:
     return codes.NO_BUDGET if drained and not (lost or crashed or is_protected) else codes.UNKNOWN_CAUSE
 
 
-def _code_of_release(target: Target, manifest: Deployment) -> str:
+def _code_of_release(c: Cluster, target: Target, manifest: Deployment, own: Sequence[PodId]) -> str:
     fields = manifest.strategy, manifest.replicas, manifest.max_surge, manifest.max_unavailable
     if manifest.strategy == "Recreate" or max_unavailable(*fields) >= manifest.replicas:
         return codes.NO_STANDBY if manifest.replicas == 1 and target.twice.is_against else codes.STOPS_FIRST
     has_probe = any(each.readiness_probe for each in manifest.template.spec.containers)
-    return codes.UNKNOWN_CAUSE if has_probe else codes.NO_READINESS_PROBE
+    is_ready_too_early = any(c.pods[p].ready and not c.pods[p].deleting and not listens(c, p) for p in own)
+    return codes.NO_READINESS_PROBE if is_ready_too_early and not has_probe else codes.UNKNOWN_CAUSE
 
 
 def _code_of_one_replica(target: Target) -> str:

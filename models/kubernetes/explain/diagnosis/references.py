@@ -17,10 +17,10 @@ from clusterproof.models.kubernetes.state.names import DeploymentId, PodId, Serv
 from clusterproof.system import Diagnosis
 
 
-def pods_without_keys(c: Cluster) -> Iterator[Diagnosis]:
-    """A diagnosis for every pod that waits with CreateContainerConfigError for a key."""
+def pods_without_keys(c: Cluster, among: Collection[object] | None = None) -> Iterator[Diagnosis]:
+    """A diagnosis for every pod that waits with CreateContainerConfigError for a key. among: None for all pods."""
     for p, pod in c.pods.items():
-        if pod.node is None or pod.deleting or p in c.containers:
+        if pod.node is None or pod.deleting or p in c.containers or (among is not None and p not in among):
             continue
         versions = [c.config_maps[m].version for m in c.scope.config_maps_of(p, pod.owner)]
         for missing in missing_keys(c.scope, p, pod.owner, versions) if all(versions) else ():

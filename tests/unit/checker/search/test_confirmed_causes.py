@@ -2,15 +2,31 @@
 
 from __future__ import annotations
 
-import pytest
-from support.kubernetes.clusters import after, autoscaler, changed, deployment, running_cluster, service, without
+from types import SimpleNamespace
 
+import pytest
+from support.kubernetes.builder import as_yaml, workload
+from support.kubernetes.clusters import (
+    after,
+    autoscaler,
+    changed,
+    config_map,
+    daemon_set,
+    deployment,
+    running_cluster,
+    service,
+    without,
+)
+
+from clusterproof import Timer
 from clusterproof.checker.results.outage import PodCell, PodStatus
 from clusterproof.checker.search.outages import captions
 from clusterproof.checker.search.outages.snapshots import Snapshot, Watched
 from clusterproof.models.kubernetes.components import kube_proxy, replicaset_controller, taint_eviction
 from clusterproof.models.kubernetes.explain.catalogue.target import no_targets
 from clusterproof.models.kubernetes.explain.diagnosis import routes
+from clusterproof.models.kubernetes.explain.diagnosis.lost_workers import daemon_rollouts_blocked
+from clusterproof.models.kubernetes.explain.diagnosis.outage_changes import codes_of_outage
 from clusterproof.models.kubernetes.explain.diagnosis.services import service_unanswered
 from clusterproof.models.kubernetes.explain.diagnosis.settings import replicas_beside_autoscaler, short_deadline
 from clusterproof.models.kubernetes.state import Cluster
@@ -109,3 +125,33 @@ def test_replicas_are_blamed_only_if_a_manifest_has_them(is_given: bool) -> None
     written = deployment() if is_given else deployment().replace("  replicas: 1\n", "")
 
     assert bool([*replicas_beside_autoscaler(running_cluster(written, autoscaler()), "web")]) == is_given
+
+
+def test_a_missing_probe_is_blamed_only_for_a_pod_that_is_ready_too_early() -> None:
+    """A probe would not help a pod that listens, and only waits for its route."""
+    listening = running_cluster(deployment(), service(), workers=1)
+    starting = changed(listening, "containers", POD, startup=Timer(10))
+    target = SimpleNamespace(workload=listening.scope.deployments["web"][-1])
+
+    assert [*codes_of_outage(starting, lambda _: target, [POD])] == ["no-readiness-probe"]
+    assert [*codes_of_outage(without_rules(listening), lambda _: target, [POD])] == ["unknown-cause"]
+
+
+@pytest.mark.parametrize(("name", "is_named"), [("web", True), ("other", False)])
+def test_a_missing_key_explains_only_the_service_of_its_pod(name: str, is_named: bool) -> None:
+    """The pod of another workload cannot start either, but no request goes to it."""
+    variable = {"name": "PORT", "valueFrom": {"configMapKeyRef": {"name": "settings", "key": "PROT"}}}
+    both = (workload(each, {"env": [variable]} if each == name else {}, replicas=1) for each in ("web", "other"))
+    c = running_cluster(*map(as_yaml, both), service(), config_map(PORT="80"))
+
+    assert ("has no key PROT" in told(c)) == is_named
+
+
+@pytest.mark.parametrize(("allowed", "is_named"), [(1, True), (2, False)])
+def test_a_lost_node_blocks_a_daemon_set_only_if_it_uses_up_the_allowance(allowed: int, is_named: bool) -> None:
+    """With a higher maxUnavailable, the rollout could go on."""
+    agent = daemon_set(spec=f"updateStrategy: {{rollingUpdate: {{maxUnavailable: {allowed}}}}}")
+    c = changed(running_cluster(agent, workers=2), "machines", ENTRY, up=False)
+    (other,) = (p for p, pod in c.pods.items() if pod.node == OTHER)
+
+    assert any(daemon_rollouts_blocked(changed(c, "pods", other, owner="an-older-revision"))) == is_named
