@@ -319,3 +319,24 @@ def test_other_questions_get_no_crash(options):
     result = checked(with_restarts(web(**options), lambda c, _: is_up(c)))
 
     assert [each.verdict for each in result.cells] == [Verdict.PROVED]
+
+
+@pytest.mark.usefixtures("without_mixes")
+def test_one_flaw_of_two_replicas_has_one_walk():
+    """The agent removes both containers in the second outage."""
+
+    @process(fair=weak)
+    async def agent(c: Cluster) -> None:
+        await label("first_outage")
+        require(not is_up(c))
+        await label("recovery")
+        require(is_up(c))
+        await label("second_outage")
+        require(not is_up(c))
+        for p in pods_of(c, WEB):
+            if p in c.containers:
+                del c.containers[p]
+
+    result = explored(web(agent, manifests=[workload(replicas=2)]))
+
+    assert [one.name for one in result.properties if one.verdict is Verdict.REFUTED] == [SURVIVE]

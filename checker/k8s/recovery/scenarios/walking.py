@@ -13,6 +13,7 @@ import attrs
 from clusterproof.checker import work_clock
 from clusterproof.checker.interrupts import was_interrupted
 from clusterproof.checker.k8s.recovery.alone import action_of
+from clusterproof.checker.k8s.recovery.cells import owners_in
 from clusterproof.checker.k8s.recovery.questions import Question
 from clusterproof.checker.k8s.recovery.scenarios.stage import FailedWalk, Stage
 from clusterproof.checker.k8s.recovery.scenarios.starts import Start
@@ -26,6 +27,7 @@ from clusterproof.checker.running.one_search import OneSearch
 from clusterproof.checker.search.replay.replay import replay_steps, start_of, steps_named
 from clusterproof.checker.search.walks.events import reaction_in
 from clusterproof.errors import SpecError
+from clusterproof.groups import grouped
 from clusterproof.models.kubernetes.api.refs import Ref
 from clusterproof.runtime.compiled import Compiled
 from clusterproof.runtime.instances import Instance
@@ -59,10 +61,21 @@ def failing_walks(stage: Stage, search: OneSearch, examples: int, end: float) ->
         refuted = _refuted(result)
         failed = [each for one in refuted if one.key not in stage.starts.known for each in _counting(stage, start, one)]
         if failed or not (refuted and search.stops_after_finding):
-            return failed
+            return _one_for_each_workload(failed)
         # A counterexample that does not count has ended the walks, and it would end them again.
         names -= {one.name for one in refuted}
     return []
+
+
+def _one_for_each_workload(failed: Sequence[FailedWalk]) -> list[FailedWalk]:
+    """A longer walk that breaks the same claim for another pod of the workload would refute no further workload."""
+
+    def claim_of(walk: FailedWalk) -> tuple[str, ...]:
+        name, (trace,) = walk.result.object_name, walk.result.traces
+        return walk.result.name, trace.says, *sorted(owners_in(walk.end.scope).get(name, [name]))
+
+    alike = grouped((claim_of(each), each) for each in failed).values()
+    return [min(walks, key=lambda walk: len(walk.result.traces[0].steps)) for walks in alike]
 
 
 def _counts_of(result: CheckResult, workloads: tuple[str, ...]) -> PlayedScenarios:
