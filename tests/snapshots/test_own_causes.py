@@ -27,6 +27,7 @@ from clusterproof.checker.render.drawing.shapes import Label
 from clusterproof.checker.render.focus import focused
 from clusterproof.checker.render.layouts import trace_layout
 from clusterproof.checker.render.phrases import reasons
+from clusterproof.checker.render.steps.layout import steps_layout
 from clusterproof.checker.results.trace import Trace
 from clusterproof.checker.results.verdict import Verdict
 from clusterproof.testing import Cluster, NodeId, built_in, delete_pod, plant, pods_of, system_from
@@ -222,3 +223,27 @@ def test_the_strategy_keeps_an_old_pod_only_while_no_new_one_is_ready(removed: s
     trace = first_trace(plant(cluster("replicas-converge", actions=[{"rollout": "deployment/web"}]), remove=removed))
 
     assert any("maxUnavailable" in each.cause for each in trace.dead_end.moments[-1].pods) == is_named
+
+
+def test_a_picture_does_not_end_before_its_trace() -> None:
+    """If the last step is not drawn, the picture says after which step nothing happens."""
+    trace = first_trace(stuck_gate(is_mended=False))
+    last = len(trace.steps)
+
+    for drawn, is_named in ((range(1, last), True), (range(1, last + 1), False)):
+        text = " ".join(each.text for each in steps_layout(trace, drawn).shapes if isinstance(each, Label))
+        assert (f"After step {last}," in text, "From here on" in text) == (is_named, not is_named)
+
+
+def test_an_outage_is_no_cause_beside_a_missing_restart() -> None:
+    """The built-in kubelet would restart the container without the API server."""
+
+    def restart_container(c: Cluster, n: NodeId, p: str) -> None:
+        require(c.machines[NodeId("kind-control-plane")].up)
+        built_in("kubelet.restart_container").function(c, n, p)
+
+    system = system_from(manifests=app(replicas=1), properties=["running-workloads-survive-control-plane-loss"])
+    picture = first_trace(plant(system, replace={"kubelet.restart_container": restart_container})).dead_end
+
+    assert "kubelet.restart_container" in " ".join(picture.blame)
+    assert picture.moments[-1].cause == ""

@@ -57,9 +57,11 @@ def _blame(trace: Trace) -> list[str]:
     return [*map(printable, trace.why.blame)] if trace.why else []
 
 
-def _notes(trace: Trace) -> Iterator[tuple[str, str]]:
+def _notes(trace: Trace, last_drawn: int) -> Iterator[tuple[str, str]]:
     """The lines below the picture, each with its heading."""
-    if phrases.ending(trace):
+    if last_drawn < len(trace.steps) and phrases.ending(trace) == phrases.NOTHING_MORE:
+        yield "forever", f"After step {len(trace.steps)}, which is not drawn, nothing more happens."
+    elif phrases.ending(trace):
         yield "forever", phrases.ending(trace)
     elif trace.stutters:
         yield "forever", "deadlock: no step is possible"
@@ -109,7 +111,7 @@ class _Canvas:
         room = max(MIN_COLUMNS, MAX_WIDTH - MARGIN - self.right - self.claim.width)
         columns, notes = columns_of(trace, [row[-1] for row in self.rows], room)
         self.columns = [self.claim, *columns] if marked else columns
-        self.notes = [*_notes(trace), *notes]
+        self.notes = [*_notes(trace, self.rows[-1][-1]), *notes]
         if len(rows) > len(own) + MAX_ROWS:
             which = "the other steps from" if own else "steps"
             self.notes.append(("not shown", f"{which} 1 to {rows[-MAX_ROWS][0] - 1}; the trace has all"))

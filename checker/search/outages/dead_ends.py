@@ -21,6 +21,7 @@ from clusterproof.checker.search.shared.monitor import LIVENESS
 from clusterproof.checker.search.walks.schedule import is_disturbance
 from clusterproof.groups import grouped
 from clusterproof.models.kubernetes.check_scope import HEALS
+from clusterproof.models.kubernetes.components import apiserver
 from clusterproof.models.kubernetes.state import Cluster
 from clusterproof.models.kubernetes.state.names import PodId
 from clusterproof.runtime.compiled import Compiled
@@ -119,7 +120,10 @@ class _Story:
         if self.own:  # a component may fight with the scheduler
             bindings = starmap(captions.of_only_node, pairwise(self.snapshots[self.settled :]))
             moment = attrs.evolve(moment, why=next(filter(None, bindings), ""))
-        return for_ever(moment, lanes, self.snapshots[self.settled :], self.recording.watched.pods)
+        moment = for_ever(moment, lanes, self.snapshots[self.settled :], self.recording.watched.pods)
+        if self.own and self.own.blame.is_own and not apiserver.is_serving(self.snapshots[-1].state):
+            return attrs.evolve(moment, cause="")  # the blame has the confirmed cause, which is not the outage
+        return moment
 
     def _lanes(self, seen: list[str]) -> list[str]:
         """Of too many pods, those that wait come first. One of each owner and status stays, so no kind is missing."""
