@@ -183,7 +183,7 @@ def test_only_an_eviction_is_called_so(act, budgets, verb, tmp_path):
 
 @pytest.mark.parametrize(("remove", "verb"), [(evict_pod, "evicts"), (delete_pod, "deletes")])
 def test_an_early_step_without_a_box_has_its_verb(remove, verb, tmp_path):
-    """Only the last own steps get a box. The first of five is a loss among Kubernetes' steps."""
+    """Only the last own steps get a box, so the first of five is a loss among Kubernetes' steps."""
     pods = [bare_pod(name, nodeName="kind-worker") for name in "bcdea"]
 
     def remove_next(c: Cluster) -> None:

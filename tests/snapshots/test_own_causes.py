@@ -180,14 +180,24 @@ def lost_key(is_mended: bool) -> System[Door]:
     return System(Door(), components=[guest, owner, world], properties=[enters], budgets={leave: 1})
 
 
-@pytest.mark.parametrize("twins", [false_requirement, wrong_field, race, undone_cordon, stuck_gate, lost_key])
-def test_a_flaw_is_named(twins: Callable[[bool], System[Any]], snapshot: Callable[[str, str], None]) -> None:
+@pytest.mark.parametrize(
+    ("twins", "file"),
+    [
+        (false_requirement, "cause-false-requirement.txt"),
+        (wrong_field, "cause-wrong-field.txt"),
+        (race, "cause-race.txt"),
+        (undone_cordon, "cause-undone-cordon.txt"),
+        (stuck_gate, "cause-stuck-gate.txt"),
+        (lost_key, "cause-lost-key.txt"),
+    ],
+)
+def test_a_flaw_is_named(twins: Callable[[bool], System[Any]], file: str, snapshot: Callable[[str, str], None]) -> None:
     """The flawed twin is explained, also in its picture, and the mended one is proved."""
     trace = first_trace(twins(False))
     lines = dict(reasons(trace, brief=True))["happened"]
     drawn = " ".join(each.text for each in trace_layout(trace).shapes if isinstance(each, Label))
 
-    snapshot(f"cause-{twins.__name__.replace('_', '-')}.txt", re.sub(r"\w+\.py:\d+", "LINE", "\n".join(lines)) + "\n")
+    snapshot(file, re.sub(r"\w+\.py:\d+", "LINE", "\n".join(lines)) + "\n")
     assert all(place in drawn for place in re.findall(r"\w+\.py:\d+", " ".join(lines)))
     assert {each.verdict for each in check_system(twins(True), audit=False).properties} == {Verdict.PROVED}
 
