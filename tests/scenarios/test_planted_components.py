@@ -12,6 +12,7 @@ from support.kubernetes.clusters import WORKER, deployment
 
 from clusterproof import Bounds, SpecError, System, choose, require
 from clusterproof.checker.results.reductions import Reduction
+from clusterproof.checker.testing.failures import ONE_EVENT_AT_A_TIME
 from clusterproof.models import philosophers
 from clusterproof.runtime.external_inputs import is_built_in
 from clusterproof.testing import (
@@ -228,4 +229,5 @@ def test_an_idle_change_gets_one_warning(change: dict[str, Any], idle: str) -> N
     with pytest.warns(SpecWarning) as warned:
         check(plant(web(events=["container-crash"]), **change))
 
-    assert [str(each.message).split()[0] for each in warned] == [idle]
+    others = (str(each.message) for each in warned if str(each.message) != ONE_EVENT_AT_A_TIME)
+    assert [each.split()[0] for each in others] == [idle]

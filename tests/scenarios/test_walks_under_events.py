@@ -11,7 +11,19 @@ import pytest
 import yaml
 from support.kubernetes.builder import apart, node, service, thing, workload
 
-from clusterproof import Bounds, Claims, SpecError, always, choose, claim, label, process, require, weak
+from clusterproof import (
+    Bounds,
+    Claims,
+    SpecError,
+    always,
+    choose,
+    claim,
+    eventually_always,
+    label,
+    process,
+    require,
+    weak,
+)
 from clusterproof.checker.k8s.recovery.scenarios import exploring, mixing
 from clusterproof.checker.k8s.simulator.scenarios import Scenario
 from clusterproof.checker.reports.terminal.scenario_lines import scenario_lines
@@ -250,13 +262,13 @@ def test_survival_is_not_blamed_without_an_outage():
     assert [(each.property_name, each.events) for each in traces] == [(CONVERGE, (CRASH, CRASH))]
 
 
-def autoscaled(folder: Path, cores: int, *components: Any) -> Any:
+def autoscaled(folder: Path, cores: int, *components: Any, **options: Any) -> Any:
     """Return a cluster whose rollout needs both workers, in a NodePool with a limit. A worker has two cores."""
     nodes = [node(f"worker-{n}", {"karpenter.sh/nodepool": "main"}, {"cpu": 2}) for n in (1, 2)]
     pool = thing("NodePool", "main", "karpenter.sh/v1", spec={"limits": {"cpu": cores}})
     (file := folder / "nodes.yaml").write_text(yaml.safe_dump_all([*nodes, pool]))
     manifests = [workload(replicas=1, pod=apart())]
-    return web(*components, events=[CRASH, "rollout"], manifests=manifests, nodes=file, settings={})
+    return web(*components, events=[CRASH, "rollout"], manifests=manifests, nodes=file, settings={}, **options)
 
 
 @pytest.mark.parametrize(("cores", "cells"), [(6, set()), (4, {(WEB, "combined")})])
@@ -266,6 +278,35 @@ def test_a_pod_may_wait_for_an_autoscaler(cores, cells, tmp_path):
 
     assert refuted_cells(result) == cells
     assert cells or Skipped.NEW_NODE in {why for _, why in result.scenarios.skipped}
+
+
+@pytest.mark.parametrize(("uncordons", "cells"), [(False, {(WEB, "combined")}), (True, set())])
+def test_no_autoscaler_excuses_an_own_property(uncordons, cells, tmp_path):
+    """A pod waits for a new node in the same run, but that node would remove no cordon."""
+
+    @eventually_always
+    def no_cordon_stops_a_pod(c: Cluster) -> Claims:
+        is_cordoned = any(c.nodes[n].unschedulable for n in ("worker-1", "worker-2"))
+        yield claim(not is_cordoned or all(pod.node for pod in c.pods.values()), "no pod waits beside a cordon")
+
+    result = explored(autoscaled(tmp_path, 6, cordoner(uncordons=uncordons), properties=[no_cordon_stops_a_pod]))
+
+    assert refuted_cells(result) == cells
+
+
+@pytest.mark.parametrize(("named", "is_refuted"), [(0, False), (1, True)])
+def test_a_walk_loses_only_one_worker(named, is_refuted):
+    """No pod has to run without any worker, unless the test names a further loss."""
+
+    @eventually_always
+    def one_runs(c: Cluster) -> Claims:
+        yield claim(any(c.machines[each.node].up for each in c.containers.values()), "a container runs")
+
+    options = {"settings": {"workers": 2}, "faults": {"crash-node": named}, "properties": [one_runs]}
+
+    result = explored(web(sweeper(do_nothing), events="worker-lost", **options))
+
+    assert bool(refuted_cells(result)) == is_refuted
 
 
 @pytest.mark.usefixtures("without_mixes")
