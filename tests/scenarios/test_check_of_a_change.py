@@ -188,7 +188,7 @@ def test_no_search_reads_what_the_key_leaves_out(checkout: Checkout) -> None:
     in_the_key |= {"shared_drains.facts"}  # which other groups may hold a drain; `--from` compares their keys
     in_the_key |= {"impossible.described", "lost_zones.described", "spared_nodes.described"}  # the nodes
     in_the_key |= {"beside_proofs.facts", "written.facts"}  # the waits, whose limits and servers a key has
-    in_the_key |= {f"{each}.made" for each in ("mixing", "scenarios", "stage", "starts")}  # moves, and no objects
+    in_the_key |= {f"{each}.made" for each in ("mixing", "scenarios", "stage", "starts", "walking")}  # only moves
     in_the_key |= {f"{each}.written" for each in ("exploring", "stage", "starts")}  # the group with its servers
     beside_searches = {"excused.described", "spared_nodes.facts"}  # for lines of the report, and no cell
     beside_searches |= {"broken_now.described", "broken_now.facts"}  # `--from` compares what is broken now
