@@ -7,7 +7,7 @@ from contextlib import chdir
 from pathlib import Path
 
 import pytest
-from released.answers import pods_of_services, rows, services, values
+from released.answers import pods_of_services, read_json, rows, services, values
 from released.as_a_user import (
     SCRIPTS,
     check,
@@ -69,7 +69,7 @@ def test_a_drill_keeps_its_json():
     assert "certificate-expired" in rules(expired)
     assert "blocked-dependency" in rules(blocked)
     assert services(blocked)["web"]["broken"]
-    assert ("change", "Service/cart") in rows(moved.data["findings"], "name object")
+    assert ("change", "Service/cart") in rows(read_json("5.json")["findings"], "name object")
     accepted = {(each["rule"], bool(each["accepted"])) for each in tiny.data["warnings"]}
     assert accepted >= {("tiny-limit", True), ("missing-backend", False)}
     assert python("json_keys.py drill 1.json 2.json 3.json 4.json 5.json 6.json") == 0
