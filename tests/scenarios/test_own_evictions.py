@@ -2,16 +2,18 @@
 
 from __future__ import annotations
 
+from functools import partial
 from typing import Any
 
 import pytest
 from support.kubernetes.builder import as_text, bare_pod, beside, budget, service, webhook, workload
 
-from clusterproof import Claims, Component, SpecError, always, choose, claim, eventually_always, require, weak
+from clusterproof import Claims, Component, SpecError, always, choose, claim, eventually_always, require, testing, weak
 from clusterproof.checker.render.drawing.svg import svg_text
 from clusterproof.checker.render.itf import read_trace
 from clusterproof.checker.render.layouts import trace_layout
 from clusterproof.checker.results.trace import Trace
+from clusterproof.models.kubernetes.components.own import guard, may_evict
 from clusterproof.testing import (
     Cluster,
     Machine,
@@ -140,14 +142,63 @@ def test_a_webhook_on_evictions_limits_the_proof(options):
         check(cluster(evict_a, a_goes, PAIR[0], *on("CREATE", "pods/eviction"), **options))
 
 
+def with_changing_budget(act: Any, folder: Any) -> Any:
+    (later := folder / "later.yaml").write_text(as_text(ALLOWS_NONE), encoding="utf-8")
+    return cluster(act, "replicas-converge", workload(), budget(), faults=QUIET, actions=[{"apply": str(later)}])
+
+
 def test_a_budget_that_changes_leaves_no_proof(tmp_path):
     """The model has only the last version of a budget, although the first one lets the pod go again and again."""
-    (later := tmp_path / "later.yaml").write_text(as_text(ALLOWS_NONE), encoding="utf-8")
-    actions = [{"apply": str(later)}]
-    system = cluster(churn, "replicas-converge", workload(), budget(), faults=QUIET, actions=actions)
-
     with pytest.raises(PropertyFailed, match="UNDETERMINED"):
-        check(system)
+        check(with_changing_budget(churn, tmp_path))
+
+
+def uncordon(c: Cluster) -> None:
+    for node in c.nodes.values():
+        node.unschedulable = False
+
+
+def test_a_component_that_never_evicts_keeps_its_proofs(tmp_path):
+    """Neither a changed budget nor a webhook on evictions can hold it up."""
+    beside_webhook = cluster(uncordon, "replicas-converge", workload(), *on("CREATE", "pods/eviction"))
+
+    for system in (with_changing_budget(uncordon, tmp_path), beside_webhook):
+        assert [(each.verdict.name, each.limits) for each in check(system).properties] == [("PROVED", ())]
+
+
+def evict_after_import(c: Cluster) -> None:
+    from some_helpers import remove
+
+    remove(c, A)
+
+
+class Remover:
+    """It keeps the function under another name."""
+
+    remove = staticmethod(evict_pod)
+
+
+@pytest.mark.parametrize(
+    "act",
+    [
+        evict_a,
+        partial(evict_pod, pod=A),
+        lambda c: Remover().remove(c, A),
+        lambda c: testing.evict_pod(c, A),
+        lambda c, verb="evict": getattr(testing, f"{verb}_pod")(c, A),
+        evict_after_import,
+    ],
+)
+def test_each_way_to_call_evict_pod_counts(act):
+    """Otherwise a proof would lack the limits of evictions."""
+    mover = Component("mover")
+
+    @mover.action
+    def move(c: Cluster) -> None:
+        act(c)
+
+    guard(mover)
+    assert may_evict(mover.actions)
 
 
 def evict_and_force(c: Cluster) -> None:

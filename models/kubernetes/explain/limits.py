@@ -13,6 +13,7 @@ from clusterproof.models.kubernetes import api
 from clusterproof.models.kubernetes.api.refs import ADDRESS, Ref, qualified
 from clusterproof.models.kubernetes.check_scope import Scope
 from clusterproof.models.kubernetes.components.failing_pods import crash_loop, refusable_probes
+from clusterproof.models.kubernetes.components.own import may_evict
 from clusterproof.models.kubernetes.components.prober import probes_of
 from clusterproof.models.kubernetes.decisions.failing_starts import early_kill
 from clusterproof.models.kubernetes.explain.other_programs import other_programs
@@ -165,8 +166,7 @@ class ClusterLimits:
 
     def _changes(self) -> Iterator[_Reach]:
         """Changes during the check. Most of them may take capacity from any pod."""
-        user = self.constants.user
-        may_evict = user.may_drain or user.has_own_components or self.constants.preempting_pods
+        asks_budgets = self.constants.user.may_drain or self.constants.preempting_pods or may_evict(self.scope.own)
         for changed, fields, batch in later_versions(self.applied):
             if batch < self.scope.deployed and self.scope.start != "apply":
                 continue
@@ -177,7 +177,7 @@ class ClusterLimits:
             if ref.kind == "Service":
                 yield _Reach(limit, service=ref.qualified_name)
             else:
-                yield _Reach(limit, self._all_pods if may_evict or ref.kind != "PodDisruptionBudget" else ())
+                yield _Reach(limit, self._all_pods if asks_budgets or ref.kind != "PodDisruptionBudget" else ())
 
     def _quotas(self) -> Iterator[_Reach]:
         for quota, key, pods in quotas_at_risk(self.applied, self.constants):

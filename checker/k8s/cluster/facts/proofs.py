@@ -39,6 +39,7 @@ from clusterproof.groups import grouped
 from clusterproof.limits import Limit, LimitKind
 from clusterproof.models.kubernetes.api.refs import Ref
 from clusterproof.models.kubernetes.check_scope import EFFECTS, Scope
+from clusterproof.models.kubernetes.components.own import may_evict
 from clusterproof.models.kubernetes.explain.diagnosis.diagnose import DRAIN_PROPERTIES, OUTAGE_PROPERTIES
 from clusterproof.models.kubernetes.explain.limits import ObjectLimit
 from clusterproof.models.kubernetes.one_way_needs import Wait
@@ -268,7 +269,7 @@ def _short_form(fact: Fact) -> ShortForm:
 
 def _with_own_evictions(stake: Stake, scope: Scope) -> Stake:
     """What can refuse the evictions of a drain can refuse those of an own action, on which any property may depend."""
-    return Stake.ALL if scope.own and Stake.DRAINS in stake else stake
+    return Stake.ALL if Stake.DRAINS in stake and may_evict(scope.own) else stake
 
 
 def _is_at_stake(stake: Stake, prop: Property[Any]) -> bool:
