@@ -15,12 +15,18 @@ def read_json(file: str) -> Any:
     return json.loads(Path(file).read_bytes())
 
 
-def assert_keys(found: Mapping[str, Any] | Iterable[Mapping[str, Any]], keys: str) -> None:
-    """Assert that an object has these keys, or that a list has objects and all of them do. More keys are fine."""
-    objects = [found] if isinstance(found, Mapping) else [*found]
-    assert objects
-    for each in objects:
-        assert {*keys.split()} <= {*each}, f"missing: {sorted({*keys.split()} - {*each})}"
+def assert_keys(found: Mapping[str, Any], keys: str) -> None:
+    """Assert that a value is an object with these keys. More keys are fine."""
+    assert isinstance(found, Mapping)
+    assert {*keys.split()} <= {*found}, f"missing: {sorted({*keys.split()} - {*found})}"
+
+
+def assert_keys_of_each(found: list[Mapping[str, Any]], keys: str) -> None:
+    """Assert that a value is a list that has objects, and that all of them have these keys."""
+    assert isinstance(found, list)
+    assert found
+    for each in found:
+        assert_keys(each, keys)
 
 
 def values(objects: Iterable[Mapping[str, Any]], key: str) -> set[Any]:

@@ -32,7 +32,9 @@ def outcomes_of(words: str, plugins: str | None = OUR_PLUGIN) -> dict[str, str]:
     ran = subprocess.run([*command, *words.split()], env=environment, check=False, timeout=TIMEOUT)
     assert ran.returncode in (0, 1)
     cases = ET.parse("tests.xml").iter("testcase")
-    return {f"{each.get('classname')}::{each.get('name')}": _outcome(each) for each in cases}
+    outcomes = {f"{each.get('classname')}::{each.get('name')}": _outcome(each) for each in cases}
+    assert ran.returncode == (0 if {*outcomes.values()} <= {"passed", "skipped"} else 1)
+    return outcomes
 
 
 def _outcome(case: ET.Element) -> str:

@@ -5,7 +5,7 @@ from __future__ import annotations
 from pathlib import Path
 
 import pytest
-from released.answers import assert_keys, read_json, rows, services, values
+from released.answers import assert_keys, assert_keys_of_each, read_json, rows, services, values
 from released.as_a_user import (
     check,
     clusterproof,
@@ -44,10 +44,10 @@ def test_overlaps_keep_their_json():
     assert_keys(overlaps, "seed findings races few_pods not_tried one_event")
     for each in (*overlaps["races"], *overlaps["few_pods"], *overlaps["not_tried"], *overlaps["one_event"]):
         assert_keys(each, "object events")
-    assert_keys(overlaps["findings"], "objects windows cause fix proofs")
+    assert_keys_of_each(overlaps["findings"], "objects windows cause fix proofs")
     for each in overlaps["findings"]:
-        assert_keys(each["windows"], "events seconds outage_seconds")
-        assert_keys(each["proofs"], "events verdict")
+        assert_keys_of_each(each["windows"], "events seconds outage_seconds")
+        assert_keys_of_each(each["proofs"], "events verdict")
     assert ["rollout", "crash"] in [window["events"] for each in overlaps["findings"] for window in each["windows"]]
     assert ("overlap", "Service/shop") in rows(ran.data["findings"], "name object")
 
@@ -104,7 +104,7 @@ def test_a_drain_can_have_a_condition():
     ran = drill(f"{DUMP} --drain n4 --json a.json")
 
     assert (ran.code, ran.data["drain"]["verdict"]) == (3, "yes-if")
-    assert_keys(ran.data["drain"]["conditions"], "kind object text accepted")
+    assert_keys_of_each(ran.data["drain"]["conditions"], "kind object text accepted")
 
 
 def test_a_drain_can_be_answered_with_no():
@@ -114,11 +114,11 @@ def test_a_drain_can_be_answered_with_no():
     drain = ran.data["drain"]
     pods = {each["node"]: each for each in drain["pods"]}
     assert (ran.code, drain["verdict"]) == (1, "no")
-    assert_keys(drain["outages"], "name seconds stays_down accepted")
-    assert_keys(
+    assert_keys_of_each(drain["outages"], "name seconds stays_down accepted")
+    assert_keys_of_each(
         drain["pods"], "namespace name node workload kubectl eviction budgets turn stop_seconds hang replacement"
     )
-    assert_keys(drain["pods"], "loses_empty_dir interrupts_job job_failure conditions assumptions")
+    assert_keys_of_each(drain["pods"], "loses_empty_dir interrupts_job job_failure conditions assumptions")
     assert_keys(pods["n2"]["replacement"], "node obstacle preempts")
     assert_keys(pods["n3"]["hang"], "kind object text because unless")
     assert (pods["n2"]["kubectl"], pods["n3"]["eviction"], pods["n3"]["budgets"]) == ("evicts", 429, ["ledger"])
@@ -152,9 +152,9 @@ def test_storage_classes_count():
 
     zonal, shared = (services(ran)[name]["events"]["rollout"] for name in ("files", "d"))
     assert (ran.code, bool(zonal["stuck"]), bool(shared["stuck"])) == (1, True, False)
-    assert_keys(ran.data["causes"], "level code title workload object field file line fixes outages")
+    assert_keys_of_each(ran.data["causes"], "level code title workload object field file line fixes outages")
     cause = next(each for each in ran.data["causes"] if each["code"] == "multi-attach")
-    assert_keys(cause["outages"], "name event inherited_from")
+    assert_keys_of_each(cause["outages"], "name event inherited_from")
     assert "feared" in shared
     assert ran.data["coverage"]["units"][0]["deployed_by"] == "user"
     assert "multi-attach" in {each["properties"]["code"] for each in read_json("a.sarif")["runs"][0]["results"]}
@@ -184,7 +184,7 @@ def test_a_limit_fails_a_strict_check():
     ran = check(f"{LANGUAGE}:limited --strict --json a.json")
 
     limits = ran.data["properties"][0]["limits"]
-    assert_keys(limits, "code about text")
+    assert_keys_of_each(limits, "code about text")
     assert (ran.code, limits[0]["code"]) == (3, "network-entries")
 
 

@@ -8,7 +8,7 @@ from pathlib import Path
 from xml.etree import ElementTree as ET
 
 import pytest
-from released.answers import assert_keys, read_json, verdicts
+from released.answers import assert_keys_of_each, read_json, verdicts
 from released.as_a_user import (
     QUICK,
     check,
@@ -36,7 +36,7 @@ def test_all_events_keep_their_names_and_files():
     others = ("container-crash", "upgrade", "worker-lost", "control-plane-away")
     assert (ran.code, verdicts(ran)[GATE, "rollout"]) == (1, "REFUTED")
     assert {verdicts(ran)[GATE, each] for each in others} == {"PROVED"}
-    assert_keys(ran.data["cells"], "workload event verdict reason")
+    assert_keys_of_each(ran.data["cells"], "workload event verdict reason")
     assert all(isinstance(each, str) for each in ran.data["excused"])
     assert any("gate" in each for each in ran.data["excused"])
     assert read_json("a.sarif")["runs"][0]["results"]
@@ -111,9 +111,11 @@ def test_the_tests_of_a_user_keep_their_outcomes():
 
 def test_pytest_collects_the_events_of_a_check_file():
     """The name of a test has its event and its workload."""
-    outcomes = outcomes_of("manifests")
+    outcomes = {end for name, end in outcomes_of("manifests").items() if f"after-rollout[{GATE}]" in name}
 
-    assert any("REFUTED" in message for name, message in outcomes.items() if f"after-rollout[{GATE}]" in name)
+    failures = outcomes - {"passed", "skipped"}
+    assert failures
+    assert all("REFUTED" in each and "delete this test" not in each for each in failures)
 
 
 def test_a_pinned_test_passes_once_mended():

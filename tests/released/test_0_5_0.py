@@ -6,7 +6,7 @@ import shutil
 from pathlib import Path
 
 import pytest
-from released.answers import assert_keys, refuted, rows
+from released.answers import assert_keys_of_each, refuted, rows
 from released.as_a_user import (
     QUICK,
     clusterproof,
@@ -31,7 +31,7 @@ def test_the_files_follow_the_table():
     ran = quick_check(f"{BOTH} --json a.json --junit a.xml --sarif a.sarif --comment a.md --html a.html")
 
     assert ran.code == 1
-    assert_keys(ran.data["cells"], "workload event verdict reason limits excuse unchanged properties shown")
+    assert_keys_of_each(ran.data["cells"], "workload event verdict reason limits excuse unchanged properties shown")
     assert ran.cells[BLOCKED_DRAIN]["properties"]["drain-is-not-blocked"] == "REFUTED"
     assert rows(ran.data["findings"], "workload event") >= {HANGING_ROLLOUT, BLOCKED_DRAIN}
     assert ("drain-is-not-blocked", "Deployment/till") in rows(ran.data["findings"], "name object")
@@ -149,9 +149,12 @@ def test_a_stored_trace_replays(name):
 
 
 def test_a_stored_trace_runs_a_command_only_with_consent():
-    """Without it, the replay is refused."""
-    assert clusterproof("replay traces/command/trace.json").code == 2
-    assert clusterproof("replay traces/command/trace.json --run-commands --fetch").code == 0
+    """Without it, the replay is refused, also after an earlier consent."""
+    replay = "replay traces/command/trace.json"
+
+    assert clusterproof(replay).code == 2
+    assert clusterproof(f"{replay} --run-commands --fetch").code == 0
+    assert clusterproof(replay).code == 2
 
 
 def test_a_stored_trace_is_drawn():

@@ -5,7 +5,7 @@ from __future__ import annotations
 import shutil
 
 import pytest
-from released.answers import assert_keys, read_json, rows, values
+from released.answers import assert_keys, assert_keys_of_each, read_json, rows, values
 from released.as_a_user import (
     check,
     clusterproof,
@@ -36,10 +36,10 @@ def test_a_shortage_keeps_its_json():
     assert ran.code == 1
     assert_keys(room, "can_lose_a_worker text workers closed own_pods other_pods size has_placement margin")
     assert rows([room], "can_lose_a_worker workers own_pods other_pods") == {("no", 2, 1, 1)}
-    assert_keys(shortages, "events objects struck pool pool_nodes resources waiting nodes like at_least enough")
-    assert_keys(shortages[0]["waiting"], "pod workload requests")
-    assert_keys(shortages[0]["nodes"], "name size pods closed")
-    assert_keys(shortages[0]["enough"], "like number")
+    assert_keys_of_each(shortages, "events objects struck pool pool_nodes resources waiting nodes like at_least enough")
+    assert_keys_of_each(shortages[0]["waiting"], "pod workload requests")
+    assert_keys_of_each(shortages[0]["nodes"], "name size pods closed")
+    assert_keys_of_each(shortages[0]["enough"], "like number")
     assert shortages[0]["waiting"][0]["requests"]["cpu"] == 3000
     assert any("unschedulable" in each["codes"] for each in ran.data["findings"])
     results = read_json("a.sarif")["runs"][0]["results"]
@@ -67,7 +67,7 @@ def test_a_stored_baseline_knows_only_its_mistake():
     ran = quick_check(f"{TYPO} {CRASH} -f manifests/port.yaml --baseline baselines/mistake.json --json a.json")
 
     assert ran.code == 1
-    assert_keys(ran.data["mistakes"], "code object workloads effect text fix file line accepted known")
+    assert_keys_of_each(ran.data["mistakes"], "code object workloads effect text fix file line accepted known")
     mistakes = {(each["code"], each["effect"], bool(each["known"])) for each in ran.data["mistakes"]}
     assert mistakes >= {("wrong-selector", "fails", True), ("never-answers", "fails", False)}
     assert quick_check(f"{TYPO} {CRASH} --baseline baselines/mistake.json").code == 0

@@ -5,7 +5,7 @@ from __future__ import annotations
 from pathlib import Path
 
 import pytest
-from released.answers import assert_keys, refuted, rows, values, verdicts
+from released.answers import assert_keys_of_each, refuted, rows, values, verdicts
 from released.as_a_user import (
     clusterproof,
     commands_of,
@@ -40,9 +40,9 @@ def test_the_capacity_keeps_its_json():
 
     capacity = ran.data["capacity"]
     assert (ran.code, refuted(ran)) == (1, {(TILL, "zone-lost")})
-    assert_keys(capacity, "event fit worst losses")
+    assert_keys_of_each(capacity, "event fit worst losses")
     for each in capacity:
-        assert_keys(each["losses"], "name nodes pool fit left without_room waiting is_proved_by_sum added_by")
+        assert_keys_of_each(each["losses"], "name nodes pool fit left without_room waiting is_proved_by_sum added_by")
     assert rows(capacity, "event fit") >= {("worker-lost", "fits in every order"), ("zone-lost", "does not fit")}
     (worst,) = (loss for each in capacity for loss in each["losses"] if loss["name"] == each["worst"] == "a")
     assert (sorted(worst["nodes"]), worst["without_room"]) == (["main-1", "main-2"], [TILL])
@@ -71,7 +71,7 @@ def test_what_is_broken_now_does_not_pass():
     ran = quick_check(f"{CRASHING} --json a.json")
 
     assert ran.code in (1, 3)
-    assert_keys(ran.data["broken_now"], "code object text workloads events")
+    assert_keys_of_each(ran.data["broken_now"], "code object text workloads events")
     assert "down-now" in values(ran.data["broken_now"], "code")
     assert "budgets" in ran.data["blind_spots"]
 

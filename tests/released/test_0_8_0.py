@@ -9,7 +9,7 @@ from pathlib import Path
 from xml.etree import ElementTree as ET
 
 import pytest
-from released.answers import assert_keys, refuted, rows, values
+from released.answers import assert_keys, assert_keys_of_each, refuted, rows, values
 from released.as_a_user import (
     QUICK,
     check,
@@ -52,8 +52,8 @@ def test_a_check_of_events_keeps_its_json():
     diagnostics, fixes = ran.data["diagnostics"], ran.data["fixes"]
     assert (ran.code, ran.data["conclusion"]) == (1, "refuted")
     assert ran.data["notices"] == [*map(str, ran.data["notices"])]
-    assert_keys(diagnostics, "level code title place details")
-    assert_keys(diagnostics[0]["details"], "label text")
+    assert_keys_of_each(diagnostics, "level code title place details")
+    assert_keys_of_each(diagnostics[0]["details"], "label text")
     assert {(each["level"], each["code"], (each["place"] or "").split(":")[0]) for each in diagnostics} >= {
         ("error", "unschedulable", "manifests/surge.yaml"),
         ("error", "eviction-refused", "manifests/budget.yaml"),
@@ -67,12 +67,12 @@ def test_a_check_of_events_keeps_its_json():
         ("Pod/probe", "bare-pod"),
         ("PodDisruptionBudget/nobody", "idle"),
     }
-    assert_keys(fixes, "cells properties effect reason what_to_do caution nodes edits")
-    assert_keys(fixes[0]["properties"], "name object")
+    assert_keys_of_each(fixes, "cells properties effect reason what_to_do caution nodes edits")
+    assert_keys_of_each(fixes[0]["properties"], "name object")
     mended = rows((cell for each in fixes if each["effect"] == "proved" for cell in each["cells"]), "workload event")
     assert mended == refuted(ran) == {(GATE, "rollout"), (TILL, "upgrade")}
     for each in fixes:
-        assert_keys(each["edits"], "action apiVersion kind namespace name type patch")
+        assert_keys_of_each(each["edits"], "action apiVersion kind namespace name type patch")
         assert each["edits"][0]["type"] in ("strategic", "merge", "json")
 
     edited = quick_check(
@@ -111,7 +111,7 @@ def test_explore_keeps_its_json():
 
     assert (ran.code, ran.data["conclusion"], ran.data["fixes"][0]["effect"]) == (1, "refuted", "not tried")
     assert_keys(ran.data, "diagnostics notices fixes")
-    assert_keys(ran.data["fixes"][0]["edits"], "action patch")
+    assert_keys_of_each(ran.data["fixes"][0]["edits"], "action patch")
 
 
 @needs("helm")
@@ -135,7 +135,7 @@ def test_a_check_without_events_keeps_its_properties():
         ran.data, "version exit_code conclusion properties not_checked assumptions findings diagnostics notices"
     )
     assert_keys(ran.data, "fixes interrupted incomplete states seconds")
-    assert_keys(ran.data["properties"], "name object verdict reason trace")
+    assert_keys_of_each(ran.data["properties"], "name object verdict reason trace")
     assert values(ran.data["properties"], "verdict") == {"PROVED"}
     assert ("replicas-converge", TILL, "PROVED") in properties(ran)
     assert values(ran.data["properties"], "name") >= {
@@ -183,7 +183,7 @@ def test_a_check_without_events_keeps_its_finding():
     ran = check(f"{FIXING} {QUOTA} --json a.json --out found")
 
     assert ran.code == 1
-    assert_keys(ran.data["findings"], "name object text codes accepted change file line")
+    assert_keys_of_each(ran.data["findings"], "name object text codes accepted change file line")
     assert ("replicas-converge", "Deployment/yard/scale", "REFUTED") in properties(ran)
     assert clusterproof("replay found/replicas-converge-Deployment-yard-scale.json").code == 0
     assert quick_check(f"{apply_edits('a.json', 'quota.yaml')} --property replicas-converge").code == 0
