@@ -48,7 +48,7 @@ def focused(trace: Trace) -> tuple[Trace, Sequence[int]]:
 
 
 def _is_repair(step: TraceStep) -> bool:
-    return step.component == "reboot" or step.component.endswith("-repair")
+    return step.component in ("reboot", "upgrade") or step.component.endswith("-repair")
 
 
 def _with_changes_in_focus(step: TraceStep, trace: Trace) -> TraceStep:

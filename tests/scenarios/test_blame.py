@@ -86,7 +86,7 @@ def test_an_idle_component_leaves_the_fix() -> None:
     ("change", "names"),
     [
         ({"replace": {"scheduler.bind": bind_to_first}}, ["your scheduler.bind", "kind-worker2"]),
-        ({"replace": {CREATE: create_late}}, [CREATE, "Pod/web-b"]),
+        ({"replace": {CREATE: create_late}}, [CREATE, "a new pod"]),
         ({"remove": "node-lifecycle.taint_no_execute"}, ["taint_no_execute", "Node/kind-worker"]),
     ],
 )

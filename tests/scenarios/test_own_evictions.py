@@ -232,6 +232,13 @@ def test_only_an_eviction_is_called_so(act, budgets, verb, tmp_path):
     assert any("evicts" in each.object_name for each in trace.steps[-1].changes) == (verb == "evicted")
 
 
+def test_a_step_names_the_budget_that_has_refused_it(tmp_path):
+    """No field shows a refusal, although the rest of the step depends on it."""
+    trace = refutation(cluster(lambda c: evict_pod(c, A) or delete_pod(c, A), a_stays, *PAIR, ALLOWS_NONE), tmp_path)
+
+    assert {"Pod/a,", "PodDisruptionBudget/web"} <= {*trace.steps[-1].changes[0].object_name.split()}
+
+
 @pytest.mark.parametrize(("remove", "verb"), [(evict_pod, "evicts"), (delete_pod, "deletes")])
 def test_an_early_step_without_a_box_has_its_verb(remove, verb, tmp_path):
     """Only the last own steps get a box, so the first of five is a loss among Kubernetes' steps."""

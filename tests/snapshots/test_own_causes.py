@@ -6,6 +6,7 @@ import re
 from collections.abc import Callable
 from typing import Any
 
+import attrs
 import pytest
 from support.kubernetes.builder import app
 
@@ -30,6 +31,9 @@ from clusterproof.checker.render.phrases import reasons
 from clusterproof.checker.render.steps.layout import steps_layout
 from clusterproof.checker.results.trace import Trace
 from clusterproof.checker.results.verdict import Verdict
+from clusterproof.models.kubernetes.state import ContainerState
+from clusterproof.properties.control_plane_loss import SURVIVE
+from clusterproof.properties.restarts_in_outages import RESTARTS_IN_OUTAGES
 from clusterproof.testing import Cluster, NodeId, built_in, delete_pod, plant, pods_of, system_from
 
 pytestmark = pytest.mark.slow
@@ -142,6 +146,23 @@ def stuck_gate(is_mended: bool) -> System[Any]:
     )
 
 
+def removed_container(is_mended: bool) -> System[Any]:
+    """In an outage, a process removes a container that has exited. Its later wait for the control plane is harmless."""
+
+    @process(fair=weak)
+    async def tidier(c: Cluster) -> None:
+        await label("tidy")
+        require(not c.machines[NodeId("kind-control-plane")].up)
+        for p in pods_of(c, WEB):
+            if not is_mended and p in c.containers and c.containers[p].state is ContainerState.EXITED:
+                del c.containers[p]
+        await label("report")
+        require(c.machines[NodeId("kind-control-plane")].up)
+
+    system = system_from(manifests=app(replicas=1), properties=[SURVIVE], components=[tidier])
+    return attrs.evolve(system, properties=[RESTARTS_IN_OUTAGES])
+
+
 @state
 class Door:
     """A key that its holder may take along."""
@@ -188,6 +209,7 @@ def lost_key(is_mended: bool) -> System[Door]:
         (race, "cause-race.txt"),
         (undone_cordon, "cause-undone-cordon.txt"),
         (stuck_gate, "cause-stuck-gate.txt"),
+        (removed_container, "cause-removed-container.txt"),
         (lost_key, "cause-lost-key.txt"),
     ],
 )
@@ -199,7 +221,8 @@ def test_a_flaw_is_named(twins: Callable[[bool], System[Any]], file: str, snapsh
 
     snapshot(file, re.sub(r"\w+\.py:\d+", "LINE", "\n".join(lines)) + "\n")
     assert all(place in drawn for place in re.findall(r"\w+\.py:\d+", " ".join(lines)))
-    assert {each.verdict for each in check_system(twins(True), audit=False).properties} == {Verdict.PROVED}
+    verdicts = {each.verdict for each in check_system(twins(True), audit=False).properties}
+    assert verdicts - {None} == {Verdict.PROVED}  # a claim has no verdict for a pod that never exists
 
 
 def test_the_picture_of_a_stuck_process_has_the_repair() -> None:
@@ -252,7 +275,7 @@ def test_an_outage_is_no_cause_beside_a_missing_restart() -> None:
         require(c.machines[NodeId("kind-control-plane")].up)
         built_in("kubelet.restart_container").function(c, n, p)
 
-    system = system_from(manifests=app(replicas=1), properties=["running-workloads-survive-control-plane-loss"])
+    system = system_from(manifests=app(replicas=1), properties=[SURVIVE])
     picture = first_trace(plant(system, replace={"kubelet.restart_container": restart_container})).dead_end
 
     assert "kubelet.restart_container" in " ".join(picture.blame)

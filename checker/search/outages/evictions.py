@@ -13,7 +13,7 @@ from clusterproof.data_classes import frozen
 from clusterproof.errors import SpecError, UserCodeError
 from clusterproof.models.kubernetes.components.disruption_controller import wanted_status
 from clusterproof.models.kubernetes.components.evictions import refusing_budgets
-from clusterproof.models.kubernetes.components.own_evictions import collecting_evictions
+from clusterproof.models.kubernetes.components.own_evictions import Eviction, collecting_evictions
 from clusterproof.models.kubernetes.explain.budget_refusals import why_no_eviction
 from clusterproof.models.kubernetes.state import Cluster
 from clusterproof.models.kubernetes.state.names import BudgetId, PodId
@@ -26,14 +26,19 @@ from clusterproof.wording import series, some_of
 MAX_PODS = 3
 
 
-def evicted_pods(compiled: Compiled, path: Path, at: int) -> list[PodId]:
-    """The pods that an own step has evicted, unless it has then deleted them by force. at: the row after the step."""
+def _requests(compiled: Compiled, path: Path, at: int) -> list[Eviction]:
+    """The evictions that a step has asked for. at: the row after the step."""
     step, label = path.steps[at - 1]
     if not step.is_own:
         return []
     with collecting_evictions() as asked:
         evaluate_branches(compiled, path.rows[at - 1], step, ByLabel(label))
-    accepted = [each for each in asked if each.is_accepted and ", ".join(each.choices) == label]
+    return [each for each in asked if ", ".join(each.choices) == label]
+
+
+def evicted_pods(compiled: Compiled, path: Path, at: int) -> list[PodId]:
+    """The pods that an own step has evicted, unless it has then deleted them by force. at: the row after the step."""
+    accepted = [each for each in _requests(compiled, path, at) if each.is_accepted]
     if not accepted:
         return []
     pods = compiled.schema.state(path.rows[at]).pods
@@ -41,10 +46,17 @@ def evicted_pods(compiled: Compiled, path: Path, at: int) -> list[PodId]:
     return [*dict.fromkeys(gone)]
 
 
-def with_evictions(step: TraceStep, evicted: Sequence[PodId]) -> TraceStep:
-    """The step with a first line for each eviction, whose changed fields may be those of a plain deletion."""
-    lines = (Change(object_name=f"evicts Pod/{p}", path="", before="", after="") for p in evicted)
+def with_evictions(step: TraceStep, compiled: Compiled, path: Path, at: int) -> TraceStep:
+    """The step with a first line for each eviction and each refusal, which its changed fields do not show."""
+    texts = [f"evicts Pod/{p}" for p in evicted_pods(compiled, path, at)]
+    refused = (each for each in _requests(compiled, path, at) if not each.is_accepted)
+    texts += (f"may not evict Pod/{each.pod}, because of {_named(each.budgets)}" for each in refused)
+    lines = (Change(object_name=text, path="", before="", after="") for text in dict.fromkeys(texts))
     return attrs.evolve(step, changes=(*lines, *step.changes))
+
+
+def _named(budgets: Sequence[BudgetId]) -> str:
+    return series(f"PodDisruptionBudget/{b}" for b in budgets)
 
 
 @frozen(kw_only=True)
@@ -60,8 +72,7 @@ class LastingRefusal:
     def sentence(self, who: str, names: Mapping[PodId, str]) -> str:
         """The refusal in words. names: what a picture calls the pods."""
         pods = some_of([names.get(p, f"Pod/{p}") for p in self.pods], MAX_PODS)
-        budgets = series(f"PodDisruptionBudget/{b}" for b in self.budgets)
-        start = f"In the end, {who} cannot evict {pods}, because {budgets}"
+        start = f"In the end, {who} cannot evict {pods}, because {_named(self.budgets)}"
         if len(self.budgets) > 1:
             return f"{start} overlap. A pod with more than one PodDisruptionBudget cannot be evicted."
         return f"{start} refuses." + (f" The budget {self.reason}." if self.reason else "")

@@ -12,8 +12,9 @@ from contextlib import contextmanager
 from contextvars import ContextVar
 
 from clusterproof.data_classes import frozen
+from clusterproof.models.kubernetes.components.disruption_controller import budgets_of
 from clusterproof.models.kubernetes.state import Cluster
-from clusterproof.models.kubernetes.state.names import PodId
+from clusterproof.models.kubernetes.state.names import BudgetId, PodId
 from clusterproof.runtime.recorder import current_recorder
 
 
@@ -23,6 +24,8 @@ class Eviction:
 
     pod: PodId
     is_accepted: bool
+    budgets: tuple[BudgetId, ...]
+    """Those that have refused it."""
     is_removed: bool
     """Whether the pod was gone at once, because it has no node or no grace period."""
     choices: list[str]
@@ -36,7 +39,10 @@ def note_eviction(c: Cluster, p: PodId, *, is_accepted: bool) -> None:
     """Note a request that has just been answered, if somebody collects them."""
     collected, recorder = _COLLECTED.get(), current_recorder()
     if collected is not None and recorder is not None:
-        collected.append(Eviction(pod=p, is_accepted=is_accepted, is_removed=p not in c.pods, choices=recorder.labels))
+        budgets, is_removed = () if is_accepted else budgets_of(c, p), p not in c.pods
+        collected.append(
+            Eviction(pod=p, is_accepted=is_accepted, budgets=budgets, is_removed=is_removed, choices=recorder.labels)
+        )
 
 
 @contextmanager
