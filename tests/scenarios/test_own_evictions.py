@@ -273,17 +273,20 @@ def test_a_wait_names_both_budgets_of_a_pod(tmp_path):
     assert {"PodDisruptionBudget/web", "PodDisruptionBudget/all", "overlap."} <= {*blame_of(trace).split()}
 
 
-@pytest.mark.parametrize(
-    ("act", "given"),
-    [
-        (lambda c: require(A not in c.pods and evict_pod(c, A)), ALLOWS_NONE),
-        (lambda c: require(evict_pod(c, A) and evict_pod(c, B)), ALLOWS_ONE),
-    ],
-    ids=["it never asks", "it undoes its own eviction"],
-)
-def test_another_wait_names_no_budget(act, given, tmp_path):
-    """No budget refuses a request in the state in which the run ends."""
-    assert not blame_of(refutation(cluster(act, a_goes, *PAIR, given), tmp_path))
+def test_a_step_that_undoes_its_own_eviction_is_explained(tmp_path):
+    """The budget would allow either eviction alone."""
+    both = cluster(lambda c: require(evict_pod(c, A) and evict_pod(c, B)), a_goes, *PAIR, ALLOWS_ONE)
+
+    blame = blame_of(refutation(both, tmp_path))
+
+    assert {"Pod/b,", "PodDisruptionBudget/web", "undoes"} <= {*blame.split()}
+
+
+def test_another_wait_names_no_budget(tmp_path):
+    """The budget would refuse, but the action never asks."""
+    waiting = cluster(lambda c: require(A not in c.pods and evict_pod(c, A)), a_goes, *PAIR, ALLOWS_NONE)
+
+    assert not blame_of(refutation(waiting, tmp_path))
 
 
 @pytest.mark.parametrize(("kept", "verdict"), [(0, "REFUTED"), (2, "PROVED")])

@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 from collections.abc import Iterator, Mapping, Sequence
-from contextlib import suppress
+from itertools import islice
 
 import attrs
 
@@ -95,16 +95,39 @@ def lasting_refusals(compiled: Compiled, rows: Sequence[str]) -> Iterator[Lastin
     for budgets, (step, pods) in found.items():
         reasons = {_reason(c, budgets[0]) for c in states}
         yield LastingRefusal(step=step, pods=pods, budgets=budgets, reason=reasons.pop() if len(reasons) == 1 else "")
+    if not found:
+        yield from islice(filter(None, (_refusal_within(compiled, step, rows) for step in own)), 1)
+
+
+def _refusal_within(compiled: Compiled, step: Instance, rows: Sequence[str]) -> LastingRefusal | None:
+    """The refusal of an action that is possible in none of the rows, because it uses up a budget within its step."""
+    answers: set[tuple[PodId, tuple[BudgetId, ...]] | None] = set()
+    for row in rows:
+        asked, is_impossible = _attempt(compiled, step, row)
+        c = compiled.schema.state(row)
+        late = ((e.pod, e.budgets) for e in asked if not e.is_accepted and not refusing_budgets(c, e.pod))
+        answers.add(next(late, None) if is_impossible else None)
+    if len(answers) > 1 or (answer := answers.pop()) is None:
+        return None
+    reason = "allows fewer evictions than this step asks for, and a false require undoes the whole step"
+    return LastingRefusal(step=step, pods=answer[:1], budgets=answer[1], reason=reason)
 
 
 def _refused_pods(compiled: Compiled, step: Instance, rows: Sequence[str]) -> list[PodId]:
     """The pods whose eviction an action asks for in some of the rows, in vain."""
+    asked = (each for row in rows for each in _attempt(compiled, step, row)[0])
+    return [*dict.fromkeys(each.pod for each in asked if not each.is_accepted)]
+
+
+def _attempt(compiled: Compiled, step: Instance, row: str) -> tuple[list[Eviction], bool]:
+    """The evictions that an action asks for in a row, and whether it is known to be impossible there."""
     assert step.action is not None
     with collecting_evictions() as asked:
-        for row in rows:
-            with suppress(SpecError, UserCodeError):  # a random run need not have tried this action here
-                compiled.evaluator.run_action(step.action, step.arguments, row, str(step), step.budget_slot)
-    return [*dict.fromkeys(each.pod for each in asked if not each.is_accepted)]
+        try:
+            evaluation = compiled.evaluator.run_action(step.action, step.arguments, row, str(step), step.budget_slot)
+        except (SpecError, UserCodeError):  # a random run need not have tried this action here
+            return asked, False
+    return asked, not evaluation.outcomes
 
 
 def _reason(c: Cluster, b: BudgetId) -> str:

@@ -18,9 +18,10 @@ async def maintainer(c: Cluster, me: NodeId) -> None:
     listed: tuple[PodId, ...] = pods_on(c, me)
     await label("cordon")
     c.nodes[me].unschedulable = True
-    await label("drain")
-    while not all(evict_pod(c, p) for p in listed):
-        await label("retry")
+    while True:
+        await label("drain")
+        if all(evict_pod(c, p) for p in listed):
+            break
     await label("wait")
     require(not any(p in c.pods for p in listed))
     await label("reboot", within_seconds=60)
