@@ -19,6 +19,8 @@ class Skipped(Enum):
     NO_TIME = "no-time"
     FEWER_WALKS = "fewer-walks"
     """The time limit has ended the random walks before they had seen all their states."""
+    EXCUSED_WALK = "excused-walk"
+    """Random walks have ended at a counterexample that does not count, and so may have missed another one."""
     FINDING = "finding"
     """A finding has ended the search before any mix of events."""
 

@@ -14,6 +14,7 @@ from support.kubernetes.builder import apart, node, service, thing, workload
 from clusterproof import (
     Bounds,
     Claims,
+    Component,
     SpecError,
     always,
     choose,
@@ -24,12 +25,13 @@ from clusterproof import (
     require,
     weak,
 )
-from clusterproof.checker.k8s.recovery.scenarios import exploring, mixing
+from clusterproof.checker.k8s.recovery.scenarios import exploring, mixing, walking
 from clusterproof.checker.k8s.simulator.scenarios import Scenario
 from clusterproof.checker.reports.terminal.scenario_lines import scenario_lines
 from clusterproof.checker.results.scenarios import Skipped
 from clusterproof.checker.results.trial import Effect
 from clusterproof.checker.results.verdict import Verdict
+from clusterproof.checker.running import one_search
 from clusterproof.checker.running.one_search import OneSearch
 from clusterproof.checker.testing.building import source_of
 from clusterproof.checker.testing.in_tests import check_source, explore_source
@@ -37,6 +39,8 @@ from clusterproof.testing import (
     Cluster,
     PropertyFailed,
     SpecWarning,
+    WorkloadState,
+    about,
     assert_fixed,
     built_in,
     check,
@@ -45,6 +49,7 @@ from clusterproof.testing import (
     plant,
     pods_of,
     replay,
+    stop_node,
     system_from,
 )
 
@@ -151,6 +156,44 @@ def test_a_time_limit_that_ends_the_walks_is_named():
     assert {Skipped.FEWER_WALKS, Skipped.NO_TIME} & {why for _, why in result.scenarios.skipped}
 
 
+def test_a_test_warns_if_its_walks_were_cut(monkeypatch):
+    """The walks get no time at all, so the speed of the machine does not matter."""
+    monkeypatch.setattr(exploring, "failing_walks", lambda *given: walking.failing_walks(*given[:-1], end=0))
+
+    with pytest.warns(SpecWarning, match="time limit ended the random walks"):
+        explore(web(sweeper(do_nothing)), examples=4, bounds=NO_HURRY, database=None)
+
+
+@pytest.mark.parametrize("events", [(), ("rollout",)])
+def test_a_workload_without_a_rollout_can_be_refuted(events):
+    """Its pod is deleted in a race, alone or beside a rollout, although the event has no row for it."""
+
+    @process(fair=weak)
+    async def closer(c: Cluster) -> None:
+        await label("cordon", urgent=False)
+        c.nodes["worker-1"].unschedulable = True
+        await label("uncordon")
+        c.nodes["worker-1"].unschedulable = False
+
+    @process(fair=weak)
+    async def janitor(c: Cluster) -> None:
+        await label("look")
+        require(c.nodes["worker-1"].unschedulable and len(pods_of(c, WEB)) > len(events))
+        await label("tidy", urgent=False)
+        if c.nodes["worker-1"].unschedulable:
+            delete_pod(c, "db-0")
+
+    @about("StatefulSet/db")
+    @always
+    def db_stays(w: WorkloadState) -> Claims:
+        yield claim(not any(each.terminating for each in w.pods), "nobody deletes the database")
+
+    db = workload("db", kind="StatefulSet", replicas=1, serviceName="db", updateStrategy={"type": "OnDelete"})
+    system = web(closer, janitor, events="rollout", manifests=[workload(replicas=1), db], properties=[db_stays])
+
+    assert [(each.object_name, each.events) for each in explored(system).traces] == [("StatefulSet/db", events)]
+
+
 def test_check_proves_one_event_at_a_time_and_says_so():
     """A flaw that needs two outages passes with a warning, which fails no test and needs own actions."""
     with pytest.warns(SpecWarning, match="one event at a time.*explore"):
@@ -200,8 +243,8 @@ def test_a_race_without_an_event_refutes_every_column():
     assert not explored(racing(waits=True), examples=2).traces
 
 
-def cordoner(*, uncordons: bool) -> Any:
-    """Return a process that cordons the idle worker if a container exits again just after its restart."""
+def after_two_exits(react: Any, undo: Any = do_nothing) -> Any:
+    """Return a process that reacts if a container exits again just after its restart."""
 
     @process(fair=weak)
     async def guard(c: Cluster) -> None:
@@ -211,14 +254,36 @@ def cordoner(*, uncordons: bool) -> Any:
         require(any(c.pods[p].restarts for p in pods_of(c, WEB)))
         await label("act")
         if has_exited(c):
-            for n in ("worker-1", "worker-2"):
-                c.nodes[n].unschedulable = all(c.pods[p].node != n for p in pods_of(c, WEB))
+            react(c)
         await label("undo")
-        if uncordons:
-            for n in ("worker-1", "worker-2"):
-                c.nodes[n].unschedulable = False
+        undo(c)
 
     return guard
+
+
+def add_replica(c: Cluster) -> None:
+    """Scale web to two pods."""
+    c.deployments["web"].replicas = 2
+
+
+def cordoner(*, uncordons: bool) -> Any:
+    """Return a process that cordons the idle worker after two exits."""
+
+    def cordon(c: Cluster) -> None:
+        for n in ("worker-1", "worker-2"):
+            c.nodes[n].unschedulable = all(c.pods[p].node != n for p in pods_of(c, WEB))
+
+    def uncordon(c: Cluster) -> None:
+        for n in ("worker-1", "worker-2"):
+            c.nodes[n].unschedulable = False
+
+    return after_two_exits(cordon, uncordon if uncordons else do_nothing)
+
+
+def on_two_workers(component: Any) -> Any:
+    """Return a cluster whose rollout needs both workers."""
+    manifests = [workload(replicas=1, pod=apart())]
+    return web(component, events=[CRASH, "rollout"], manifests=manifests, settings={"workers": 2})
 
 
 @pytest.mark.usefixtures("without_mixes")
@@ -226,20 +291,23 @@ def test_the_fix_for_a_finding_is_tried_by_walks(monkeypatch):
     """The patched manifests get walks again, because single events would pass with any fix."""
     walks = Mock(wraps=exploring.failing_walks)
     monkeypatch.setattr(exploring, "failing_walks", walks)
-    options = {
-        "events": [CRASH, "rollout"],
-        "manifests": [workload(replicas=1, pod=apart())],
-        "settings": {"workers": 2},
-    }
 
-    result = explored(web(cordoner(uncordons=False), **options))
+    result = explored(on_two_workers(after_two_exits(add_replica)))
 
     (trace,) = result.traces
     assert (trace.codes, refuted_cells(result)) == (("unschedulable",), {(WEB, "combined")})
     assert sorted(trace.events) == [CRASH, CRASH, "rollout"]
     assert f"{WEB} is updated" in trace.summary
     assert (trace.why.trial.effect, walks.call_count) == (Effect.NOT_FOUND, 2)
-    assert not explored(web(cordoner(uncordons=True), **options), examples=4).traces
+
+
+def test_a_cordon_that_stays_gets_no_fix_of_the_manifests():
+    """Without its anti-affinity, the rollout would end, but the worker would still be closed."""
+    (trace,) = explored(on_two_workers(cordoner(uncordons=False))).traces
+
+    assert (trace.codes, trace.why.change) == (("unschedulable",), ())
+    assert "guard.act" in trace.why.blame[0]
+    assert not explored(on_two_workers(cordoner(uncordons=True)), examples=4).traces
 
 
 def with_restarts(system: Any, condition: Any) -> Any:
@@ -278,6 +346,17 @@ def test_a_pod_may_wait_for_an_autoscaler(cores, cells, tmp_path):
 
     assert refuted_cells(result) == cells
     assert cells or Skipped.NEW_NODE in {why for _, why in result.scenarios.skipped}
+
+
+def test_the_search_goes_on_after_an_excused_walk(monkeypatch, tmp_path):
+    """Other walks begin after a pod that waits for a new node, and a pass says that some have stopped there."""
+    searches = Mock(wraps=one_search.explore_scopes)
+    monkeypatch.setattr(one_search, "explore_scopes", searches)
+
+    with pytest.warns(SpecWarning, match="may have missed other failures"):
+        explore(autoscaled(tmp_path, 6, cordoner(uncordons=False)), examples=10, bounds=NO_HURRY, seed=1, database=None)
+
+    assert len({each.kwargs["seed"] for each in searches.call_args_list if CONVERGE in each.kwargs["properties"]}) > 1
 
 
 @pytest.mark.parametrize(("uncordons", "cells"), [(False, {(WEB, "combined")}), (True, set())])
@@ -338,6 +417,25 @@ def test_a_changed_kubelet_meets_a_crash_during_the_outage():
     assert (never.traces[0].property_name, never.traces[0].events) == (CONVERGE, (CRASH,))
     assert [each.verdict for each in mended.cells] == [Verdict.PROVED]
     assert "budget crash-container: 1" in mended.assumptions
+
+
+def test_walks_meet_that_crash_only_once():
+    """The test has not asked for crashes, so a kubelet that restarts a container only once passes."""
+    once = with_restarts(web(), lambda c, p: not (is_up(c) and c.containers[p].crashes))
+
+    assert not explored(once).traces
+
+
+def test_no_container_crashes_if_the_control_plane_may_stay_away():
+    """Even the built-in kubelet could then not report that the pod is ready again."""
+    cloud = Component("cloud")
+
+    @cloud.fault
+    def lose_control_plane(c: Cluster) -> None:
+        stop_node(c, "managed-control-plane")
+
+    for system in (web(cloud), web(faults={"stop-control-plane": {"budget": 1, "heals": False}})):
+        assert [each.verdict for each in checked(with_restarts(system, lambda *_: True)).cells] == [Verdict.PROVED]
 
 
 @always

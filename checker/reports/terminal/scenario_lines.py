@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 import itertools
-from collections.abc import Collection, Iterator
+from collections.abc import Collection, Container, Iterator
 
 from clusterproof.checker.results.result import CheckResult
 from clusterproof.checker.results.scenarios import PlayedScenarios, Skipped
@@ -19,6 +19,10 @@ _SKIPPED = {
     Skipped.FINDING: "A finding ended the search before it had tried the scenarios with several events for {}.",
     Skipped.NO_TIME: "No time was left to combine events for {}. To reach them, set a higher --bound seconds=N.",
     Skipped.FEWER_WALKS: "The time limit ended the random walks for {} early. For more, pass Bounds(seconds=N).",
+    Skipped.EXCUSED_WALK: (
+        "Random walks for {} stopped at a failure that does not count, such as a pod that waits for a new node. "
+        "They may have missed other failures."
+    ),
 }
 
 
@@ -34,12 +38,13 @@ def scenario_lines(result: CheckResult) -> Iterator[str]:
     yield from skipped_scenarios(result)
 
 
-def skipped_scenarios(result: CheckResult) -> Iterator[str]:
-    """A sentence for each reason why the scenarios of some workloads were not played."""
+def skipped_scenarios(result: CheckResult, reasons: Container[Skipped] = _SKIPPED) -> Iterator[str]:
+    """A sentence for each of these reasons why the scenarios of some workloads were not played."""
     refuted = {each.workload for each in result.cells if each.verdict is Verdict.REFUTED}
     skipped = ((why, name) for names, why in result.scenarios.skipped for name in names if name not in refuted)
     for why, names in grouped(skipped).items():
-        yield _SKIPPED[why].format(some_of(dict.fromkeys(names)))
+        if why in reasons:
+            yield _SKIPPED[why].format(some_of(dict.fromkeys(names)))
 
 
 def _beside_proofs(played: PlayedScenarios) -> str:

@@ -36,34 +36,43 @@ STATES_PER_EXAMPLE = 500
 """The walks see this many states for each example of the search."""
 CONFIGURATIONS_PER_EXAMPLE = 0.6
 """These usually suffice for those states. They end the walks in a cluster that has fewer."""
+MAX_ATTEMPTS = 8
+"""How often the walks for a property may end at a counterexample that does not count."""
+SEED_STRIDE = 2**32
+"""The distance to the seed of the next attempt, so that searches with neighbouring seeds share no attempt."""
 
 
-def failing_walks(stage: Stage, search: OneSearch, examples: int, end: float) -> list[FailedWalk]:
+def failing_walks(stage: Stage, search: OneSearch, examples: int, seed: int, end: float) -> list[FailedWalk]:
     """The shrunk walks that refute something new. Raises SpecError if a function of the test raises an exception.
 
     end: the time limit, by `work_clock.now`.
     """
-    start = stage.starts.healthy[-1]
+    start, workloads = stage.starts.healthy[-1], stage.group.workloads
     assert not start.drained  # the steps of that drain would be missing
-    names = {each.name for each in start.simulation.subject.system.properties}
+    attempts = {each.name: MAX_ATTEMPTS for each in start.simulation.subject.system.properties}
     states = min(filter(None, (examples * STATES_PER_EXAMPLE, search.bounds.states)))
     last_state, configurations = stage.played.walked_states + states, math.ceil(examples * CONFIGURATIONS_PER_EXAMPLE)
-    while names and stage.played.walked_states < last_state and not was_interrupted():
+    search = attrs.evolve(search, examples=configurations, stop_at_first=True, has_reactions=True)
+    while any(attempts.values()) and stage.played.walked_states < last_state and not was_interrupted():
         if work_clock.now() >= end:
-            stage.played += PlayedScenarios.skipping(stage.group.workloads, Skipped.FEWER_WALKS)
+            stage.played += PlayedScenarios.skipping(workloads, Skipped.FEWER_WALKS)
             break
         bounds = attrs.evolve(search.bounds, states=last_state - stage.played.walked_states)
-        own = attrs.evolve(
-            search, bounds=bounds, examples=configurations, stop_at_first=True, has_reactions=True
-        ).until(end)
-        result = own.result(attrs.evolve(start.simulation.subject, named=tuple(sorted(names))), None)
-        stage.played += _counts_of(result, stage.group.workloads)
+        subject = attrs.evolve(start.simulation.subject, named=tuple(sorted(filter(attempts.get, attempts))))
+        result = attrs.evolve(search, bounds=bounds, seed=seed).until(end).result(subject, None)
+        stage.played += _counts_of(result, workloads)
         refuted = _refuted(result)
-        failed = [each for one in refuted if one.key not in stage.starts.known for each in _counting(stage, start, one)]
-        if failed or not (refuted and search.stops_after_finding):
+        new = [one for one in refuted if one.key not in stage.starts.known]
+        if failed := [each for one in new for each in _counting(stage, start, one)]:
             return _one_for_each_workload(failed)
-        # A counterexample that does not count has ended the walks, and it would end them again.
-        names -= {one.name for one in refuted}
+        if new:
+            stage.played += PlayedScenarios.skipping(workloads, Skipped.EXCUSED_WALK)
+        if not (refuted and search.stops_after_finding):
+            break
+        # A counterexample that does not count has ended the walks. The same seed or the database would repeat it.
+        for name in {one.name for one in refuted}:
+            attempts[name] = attempts[name] - 1 if any(one.name == name for one in new) else 0
+        search, seed = attrs.evolve(search, database=None), seed + SEED_STRIDE
     return []
 
 
