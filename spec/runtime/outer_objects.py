@@ -12,7 +12,7 @@ import enum
 import re
 import sys
 from abc import ABC
-from collections.abc import Callable, Iterable, Iterator, Mapping
+from collections.abc import Iterable, Iterator, Mapping
 from datetime import date, datetime, timedelta
 from decimal import Decimal
 from fractions import Fraction
@@ -174,16 +174,6 @@ class _Slots(Mapping[str, Any]):
 
     def __getitem__(self, name: str) -> Any:
         return getattr(self.owner, name, _MISSING)
-
-
-def may_call(function: Callable[..., Any], helper: Callable[..., Any]) -> bool:
-    """Whether a user's function may call a built-in one. An opaque object and an import may lead to any function."""
-    outer, codes = OuterObjects(function), [each.__code__ for each in user_functions([function])]
-    if not outer.can_be_watched or any(each is helper for each in (*reached_from(function), *outer.reached.values())):
-        return True
-    if any(helper.__name__ in names_in(code) for code in codes):  # a module may load its attributes on demand
-        return True
-    return any(each.opname == "IMPORT_NAME" for code in codes for each in instructions_in(code))
 
 
 def _differ(now: Any, first: Any) -> bool:

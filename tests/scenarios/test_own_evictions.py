@@ -2,10 +2,11 @@
 
 from __future__ import annotations
 
-from functools import partial
+from functools import partial, singledispatch
 from typing import Any
 
 import pytest
+import yaml
 from support.kubernetes.builder import as_text, bare_pod, beside, budget, service, webhook, workload
 
 from clusterproof import Claims, Component, SpecError, always, choose, claim, eventually_always, require, testing, weak
@@ -178,6 +179,14 @@ class Remover:
     remove = staticmethod(evict_pod)
 
 
+@singledispatch
+def remove_anything(_: object, c: Cluster) -> None:
+    """Do nothing, unless a registered function fits."""
+
+
+remove_anything.register(str, lambda p, c: evict_pod(c, p))
+
+
 @pytest.mark.parametrize(
     "act",
     [
@@ -187,6 +196,8 @@ class Remover:
         lambda c: testing.evict_pod(c, A),
         lambda c, verb="evict": getattr(testing, f"{verb}_pod")(c, A),
         evict_after_import,
+        lambda c: remove_anything(A, c),
+        lambda c: yaml.YAMLObject.to_yaml(c, A),  # a method of an installed package may do anything
     ],
 )
 def test_each_way_to_call_evict_pod_counts(act):
@@ -282,11 +293,20 @@ def test_a_step_that_undoes_its_own_eviction_is_explained(tmp_path):
     assert {"Pod/b,", "PodDisruptionBudget/web", "undoes"} <= {*blame.split()}
 
 
-def test_another_wait_names_no_budget(tmp_path):
-    """The budget would refuse, but the action never asks."""
-    waiting = cluster(lambda c: require(A not in c.pods and evict_pod(c, A)), a_goes, *PAIR, ALLOWS_NONE)
+def evict_both_and_wait(c: Cluster) -> None:
+    evict_pod(c, A)
+    evict_pod(c, B)
+    require(c.nodes["kind-worker"].unschedulable)
 
-    assert not blame_of(refutation(waiting, tmp_path))
+
+@pytest.mark.parametrize(
+    ("act", "given"),
+    [(lambda c: require(A not in c.pods and evict_pod(c, A)), ALLOWS_NONE), (evict_both_and_wait, ALLOWS_ONE)],
+    ids=["it never asks", "it ignores the refusal"],
+)
+def test_another_wait_names_no_budget(act, given, tmp_path):
+    """The action would wait without the budget, too."""
+    assert not blame_of(refutation(cluster(act, a_goes, *PAIR, given), tmp_path))
 
 
 @pytest.mark.parametrize(("kept", "verdict"), [(0, "REFUTED"), (2, "PROVED")])

@@ -14,7 +14,6 @@ from support.kubernetes.builder import apart, node, service, thing, workload
 from clusterproof import (
     Bounds,
     Claims,
-    Component,
     SpecError,
     always,
     choose,
@@ -49,7 +48,6 @@ from clusterproof.testing import (
     plant,
     pods_of,
     replay,
-    stop_node,
     system_from,
 )
 
@@ -426,16 +424,18 @@ def test_walks_meet_that_crash_only_once():
     assert not explored(once).traces
 
 
-def test_no_container_crashes_if_the_control_plane_may_stay_away():
+def test_no_container_crashes_if_the_control_plane_stays_away():
     """Even the built-in kubelet could then not report that the pod is ready again."""
-    cloud = Component("cloud")
+    for_ever = web(faults={"stop-control-plane": {"budget": 1, "heals": False}})
 
-    @cloud.fault
-    def lose_control_plane(c: Cluster) -> None:
-        stop_node(c, "managed-control-plane")
+    assert [each.verdict for each in checked(with_restarts(for_ever, lambda *_: True)).cells] == [Verdict.PROVED]
 
-    for system in (web(cloud), web(faults={"stop-control-plane": {"budget": 1, "heals": False}})):
-        assert [each.verdict for each in checked(with_restarts(system, lambda *_: True)).cells] == [Verdict.PROVED]
+
+def test_another_fault_that_stays_leaves_the_crash():
+    """The outage ends, so a kubelet that waits for it is refuted."""
+    system = web(faults={"stop-registry": {"budget": 1, "heals": False}})
+
+    assert refuted_cells(checked(with_restarts(system, lambda c, _: is_up(c)))) == {(WEB, OUTAGE)}
 
 
 @always

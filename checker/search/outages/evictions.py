@@ -20,6 +20,7 @@ from clusterproof.models.kubernetes.state.names import BudgetId, PodId
 from clusterproof.runtime.branches import ByLabel
 from clusterproof.runtime.compiled import Compiled
 from clusterproof.runtime.instances import Instance
+from clusterproof.runtime.schema import patch
 from clusterproof.runtime.single_steps import evaluate_branches
 from clusterproof.wording import series, some_of
 
@@ -101,16 +102,25 @@ def lasting_refusals(compiled: Compiled, rows: Sequence[str]) -> Iterator[Lastin
 
 def _refusal_within(compiled: Compiled, step: Instance, rows: Sequence[str]) -> LastingRefusal | None:
     """The refusal of an action that is possible in none of the rows, because it uses up a budget within its step."""
-    answers: set[tuple[PodId, tuple[BudgetId, ...]] | None] = set()
-    for row in rows:
-        asked, is_impossible = _attempt(compiled, step, row)
-        c = compiled.schema.state(row)
-        late = ((e.pod, e.budgets) for e in asked if not e.is_accepted and not refusing_budgets(c, e.pod))
-        answers.add(next(late, None) if is_impossible else None)
+    answers = {_late_refusal(compiled, step, row) for row in rows}
     if len(answers) > 1 or (answer := answers.pop()) is None:
         return None
     reason = "allows fewer evictions than this step asks for, and a false require undoes the whole step"
-    return LastingRefusal(step=step, pods=answer[:1], budgets=answer[1], reason=reason)
+    return LastingRefusal(step=step, pods=answer[:1], budgets=answer[1:], reason=reason)
+
+
+def _late_refusal(compiled: Compiled, step: Instance, row: str) -> tuple[PodId, BudgetId] | None:
+    """A pod that its budget would let go alone, if the action is possible only with a budget that allows more."""
+    asked, is_possible = _attempt(compiled, step, row)
+    c = compiled.schema.state(row)
+    refused = (each for each in asked if not each.is_accepted and each.pod in c.pods)
+    late = next((each for each in refused if not refusing_budgets(c, each.pod)), None)
+    if late is None or is_possible:
+        return None
+    b = late.budgets[0]
+    (slot,) = (each.number for each in compiled.schema.slots if each.path == f"budgets[{b}].disruptions_allowed")
+    _, is_mended = _attempt(compiled, step, patch(row, ((slot, compiled.schema.encode(slot, len(c.pods))),)))
+    return (late.pod, b) if is_mended else None
 
 
 def _refused_pods(compiled: Compiled, step: Instance, rows: Sequence[str]) -> list[PodId]:
@@ -120,14 +130,14 @@ def _refused_pods(compiled: Compiled, step: Instance, rows: Sequence[str]) -> li
 
 
 def _attempt(compiled: Compiled, step: Instance, row: str) -> tuple[list[Eviction], bool]:
-    """The evictions that an action asks for in a row, and whether it is known to be impossible there."""
+    """The evictions that an action asks for in a row, and whether it has an outcome there."""
     assert step.action is not None
     with collecting_evictions() as asked:
         try:
             evaluation = compiled.evaluator.run_action(step.action, step.arguments, row, str(step), step.budget_slot)
         except (SpecError, UserCodeError):  # a random run need not have tried this action here
             return asked, False
-    return asked, not evaluation.outcomes
+    return asked, bool(evaluation.outcomes)
 
 
 def _reason(c: Cluster, b: BudgetId) -> str:
