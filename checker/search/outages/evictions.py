@@ -39,18 +39,23 @@ def _requests(compiled: Compiled, path: Path, at: int) -> list[Eviction]:
 
 def evicted_pods(compiled: Compiled, path: Path, at: int) -> list[PodId]:
     """The pods that an own step has evicted, unless it has then deleted them by force. at: the row after the step."""
-    accepted = [each for each in _requests(compiled, path, at) if each.is_accepted]
+    return _evicted(compiled, _requests(compiled, path, at), path.rows[at])
+
+
+def _evicted(compiled: Compiled, asked: Sequence[Eviction], after: str) -> list[PodId]:
+    accepted = [each for each in asked if each.is_accepted]
     if not accepted:
         return []
-    pods = compiled.schema.state(path.rows[at]).pods
+    pods = compiled.schema.state(after).pods
     gone = (e.pod for e in accepted if (pods[e.pod].deleting if e.pod in pods else e.is_removed))
     return [*dict.fromkeys(gone)]
 
 
 def with_evictions(step: TraceStep, compiled: Compiled, path: Path, at: int) -> TraceStep:
     """The step with a first line for each eviction and each refusal, which its changed fields do not show."""
-    texts = [f"evicts Pod/{p}" for p in evicted_pods(compiled, path, at)]
-    refused = (each for each in _requests(compiled, path, at) if not each.is_accepted)
+    asked = _requests(compiled, path, at)
+    texts = [f"evicts Pod/{p}" for p in _evicted(compiled, asked, path.rows[at])]
+    refused = (each for each in asked if not each.is_accepted)
     texts += (f"may not evict Pod/{each.pod}, because of {_named(each.budgets)}" for each in refused)
     lines = (Change(object_name=text, path="", before="", after="") for text in dict.fromkeys(texts))
     return attrs.evolve(step, changes=(*lines, *step.changes))
