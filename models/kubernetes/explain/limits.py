@@ -166,7 +166,6 @@ class ClusterLimits:
 
     def _changes(self) -> Iterator[_Reach]:
         """Changes during the check. Most of them may take capacity from any pod."""
-        asks_budgets = self.constants.user.may_drain or self.constants.preempting_pods or may_evict(self.scope.own)
         for changed, fields, batch in later_versions(self.applied):
             if batch < self.scope.deployed and self.scope.start != "apply":
                 continue
@@ -177,7 +176,11 @@ class ClusterLimits:
             if ref.kind == "Service":
                 yield _Reach(limit, service=ref.qualified_name)
             else:
-                yield _Reach(limit, self._all_pods if asks_budgets or ref.kind != "PodDisruptionBudget" else ())
+                yield _Reach(limit, self._all_pods if ref.kind != "PodDisruptionBudget" or self._asks_budgets() else ())
+
+    def _asks_budgets(self) -> bool:
+        """Whether anything in the check depends on a PodDisruptionBudget."""
+        return bool(self.constants.user.may_drain or self.constants.preempting_pods or may_evict(self.scope.own))
 
     def _quotas(self) -> Iterator[_Reach]:
         for quota, key, pods in quotas_at_risk(self.applied, self.constants):
