@@ -11,7 +11,8 @@ from clusterproof.event_names import shown_event
 from clusterproof.models.kubernetes.api.refs import Ref
 from clusterproof.models.kubernetes.explain.diagnosis.admission import against_refusal
 from clusterproof.models.kubernetes.explain.diagnosis.references import selector_advice
-from clusterproof.models.kubernetes.explain.diagnosis.starting import NOT_AS_ROOT, OWN_VOLUMES, longer_start
+from clusterproof.models.kubernetes.explain.diagnosis.starting import NOT_AS_ROOT, longer_start
+from clusterproof.models.kubernetes.explain.diagnosis.volumes_in_use import OWN_VOLUMES
 from clusterproof.models.kubernetes.explain.diagnosis.workloads import change
 from clusterproof.system import Diagnosis
 
