@@ -18,6 +18,8 @@ SAFETY_KINDS = frozenset({"always", "step"})
 RUN_KIND = "run"
 WITNESS_KINDS = frozenset({"reachable", "cover"})
 NOTHING_MORE = "From here on, nothing more happens."
+GUESS = "guess"
+"""The heading for the guesses on which a finding rests."""
 UNUSUAL_PLACEMENT = (
     "This placement of the pods is possible, but not the usual one. "
     "The default scheduler prefers others, in which the simulations pass."
@@ -162,6 +164,7 @@ def reasons(trace: Trace, *, brief: bool = False, with_fixes: bool = True) -> li
     else:
         happened = [*map(printable, (*why.blame, *what_happened(why)))] or (_false_since(trace) if says else [])
         parts = [("expected", says), ("happened", [*happened, *details])]
+        parts += [(GUESS, [*map(printable, why.guesses)])]
         parts += [("placement", [UNUSUAL_PLACEMENT])] if why.has_unusual_placement else []
         parts += [("capacity", [*map(printable, shortage_lines(trace.shortage))])] if trace.shortage else []
         parts += ((heading, [*map(printable, lines)]) for heading, lines in fix_rows([trace] if with_fixes else []))

@@ -105,7 +105,7 @@ def what_goes_wrong(one: PropertyResult, trace: Trace | None) -> str:
     if trace is None:
         return one.reason or one.doc.removesuffix(".")
     if trace.why and (sentences := what_happened(trace.why)):
-        sentences = (*filter(None, [trace.summary]), *sentences)
+        sentences = (*filter(None, [trace.summary]), *sentences, *trace.why.guesses)
         return paragraph(sentences).removesuffix(".")  # as in all answers, because reports may continue the sentence
     about = f" for {one.object_name}" if one.object_name else ""
     return f'The claim "{claim_of(trace).removesuffix(".")}" can be violated{about}'

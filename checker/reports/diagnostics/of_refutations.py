@@ -9,7 +9,7 @@ from attrs import evolve
 
 from clusterproof.checker.render.fixes import FIX, NO_FIX, fix_rows
 from clusterproof.checker.render.outages.text import outage_lines
-from clusterproof.checker.render.phrases import reasons
+from clusterproof.checker.render.phrases import GUESS, reasons
 from clusterproof.checker.reports.conclusion.answers import Answer
 from clusterproof.checker.reports.conclusion.reason import Reason
 from clusterproof.checker.reports.conclusion.report_data import ReportData
@@ -22,6 +22,7 @@ from clusterproof.checker.reports.diagnostics.findings import (
     findings,
     step_lines,
 )
+from clusterproof.checker.reports.diagnostics.guessed_sources import guesses_about_sources
 from clusterproof.checker.reports.terminal.layout import Terminal, wrapped
 from clusterproof.checker.results.cell import COMBINED
 from clusterproof.checker.results.codes import CODES, UNKNOWN_CAUSE
@@ -32,6 +33,8 @@ from clusterproof.event_names import shown_events
 from clusterproof.groups import grouped
 from clusterproof.suggested_changes import SuggestedChange
 from clusterproof.wording import capitalized, counted, limited, series, some_of
+
+MAX_GUESSES = 3
 
 
 def counterexample_diagnostics(outcome: ReportData) -> Iterator[Diagnostic]:
@@ -72,7 +75,7 @@ def _of_flaw(finding: Finding, answers: Sequence[Answer], outcome: ReportData) -
     codes = dict.fromkeys(code for each in finding.traces for code in each.codes)
     code = next((each for each in first.codes if each != UNKNOWN_CAUSE and each in CODES), "")
     diffs: list[Diff] = []
-    rows = [*_causes(finding, is_explained=bool(code))]
+    rows = [*_causes(finding, is_explained=bool(code)), (GUESS, _guesses(finding, outcome))]
     if outcome.since:
         earlier = (outcome.judgement.earlier.get(each.key) for each in answers)
         rows.append(("why now", [*dict.fromkeys(each.note for each in earlier if each and each.note)]))
@@ -121,10 +124,19 @@ def _causes(finding: Finding, *, is_explained: bool) -> Iterator[tuple[str, list
     if first.summary or not first.cells:  # otherwise the title has the event
         yield "events", [first.summary] if first.summary else limited(finding.event_lines(), MAX_REASONS, MORE_LINES)
     for heading, lines in reasons(first, brief=True, with_fixes=False):
-        if heading != "expected" or not is_explained:
+        if heading != GUESS and (heading != "expected" or not is_explained):
             yield "because" if heading == "happened" else heading, limited(lines, MAX_REASONS, MORE_LINES)
     if first.shortage and first.shortage.like and not (first.why and first.why.trial):  # a trial finds the number
         yield "", [f"That takes at least {counted(first.shortage.at_least, 'more node')} like {first.shortage.like}."]
+
+
+def _guesses(finding: Finding, outcome: ReportData) -> list[str]:
+    """Those of all its traces, because the claims of each workload may need another option."""
+    explained = [(each.object_name, each.why) for each in finding.traces if each.why]
+    own = dict.fromkeys(guess for _, why in explained for guess in why.guesses)
+    causes = dict.fromkeys(frozenset((name, *why.involved)) for name, why in explained)
+    of_sources = dict.fromkeys(guess for each in causes for guess in guesses_about_sources(outcome.subject, each))
+    return [line for each in (own, of_sources) for line in limited([*each], MAX_GUESSES, MORE_LINES)]
 
 
 def _steps(trace: Trace, terminal: Terminal, *, is_explained: bool) -> tuple[tuple[str, tuple[str, ...]], ...]:

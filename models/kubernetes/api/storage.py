@@ -47,6 +47,8 @@ class PersistentVolumeClaim:
     selector: LabelSelector | None = None
     is_block: bool = field(default=False, repr=False)
     gates: tuple[Unjudged, ...] = field(default=(), eq=False, repr=False)
+    gets_default_class: bool = field(default=False, repr=False)
+    """Whether a default class is taken to exist without a manifest, so that no volume without a class fits."""
     source: Source
 
 
@@ -82,6 +84,8 @@ class StorageClass:
     provisioner: str
     volume_kind: VolumeKind | None = None
     """None if the provisioner is unknown."""
+    is_shared_by_name: bool = field(default=False, repr=False)
+    """Whether it is taken for a shared file system only because it, or its provisioner, is named after one."""
     waits: bool = False
     """Whether its volumeBindingMode is WaitForFirstConsumer."""
     is_default: bool = False

@@ -23,6 +23,8 @@ def listening_port(container: Container, config_maps: Iterable[ConfigMap]) -> in
 
     Source: pkg/kubelet/kubelet_pods.go (makeEnvironmentVariables), for the order
     """
+    if container.ignores_port_variable:
+        return None
     data = {config_map.metadata.name: config_map.data for config_map in config_maps}
     value = container.environment.get(PORT_VARIABLE)
     if value is None:

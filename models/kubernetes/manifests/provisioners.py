@@ -44,6 +44,15 @@ def kind_made_by(provisioner: str, parameters: Mapping[str, str]) -> VolumeKind 
     return entry["kind"]
 
 
+def is_listed(provisioner: str) -> bool:
+    """Whether the table has the whole name of a provisioner. A part of the name only suggests the kind.
+
+    >>> is_listed("ebs.csi.aws.com"), is_listed("example.com/hostpath-over-nfs")
+    (True, False)
+    """
+    return any(provisioner in each["names"] for each in _provisioners())
+
+
 def kind_of_usual_class(name: str) -> VolumeKind | None:
     """The kind of a StorageClass that a platform installs under this name; None for any other name."""
     for each in _provisioners():

@@ -10,6 +10,7 @@ from clusterproof.checker.k8s.events.catalogue import BY_NAME
 from clusterproof.event_names import shown_event
 from clusterproof.models.kubernetes.api.refs import Ref
 from clusterproof.models.kubernetes.explain.diagnosis.admission import against_refusal
+from clusterproof.models.kubernetes.explain.diagnosis.guesses import NOT_EXEMPT
 from clusterproof.models.kubernetes.explain.diagnosis.references import selector_advice
 from clusterproof.models.kubernetes.explain.diagnosis.starting import NOT_AS_ROOT, longer_start
 from clusterproof.models.kubernetes.explain.diagnosis.volumes_in_use import OWN_VOLUMES
@@ -75,7 +76,7 @@ def _advice(reason: Reason) -> Iterator[str]:
         case Why.OUTSIDE_LIMIT_RANGE, _:
             yield placed("Change the LimitRange, or give the containers requests and limits that it allows.")
         case Why.INVALID_PODS, _:
-            yield placed(against_refusal(reason.about[1]))
+            yield placed(against_refusal(reason.about[1]), NOT_EXEMPT if reason.about[1].kind == "Namespace" else "")
         case Why.KILLED_WHILE_STARTING, (str(probe), *_, threshold):
             yield placed(longer_start(probe, threshold))
         case Why.FORBIDDEN_ROOT, (container,):

@@ -3,10 +3,11 @@
 from collections.abc import Iterator
 
 from clusterproof.checker.k8s.cluster.assumed_storage import (
-    assumed_classes,
     assumed_disks,
     claims_a_host_path,
+    classes_shared_by_name,
     missing_classes,
+    users_of_default_class,
 )
 from clusterproof.checker.k8s.cluster.facts import quorums
 from clusterproof.checker.k8s.cluster.facts.dependencies.dependency import Origin
@@ -87,10 +88,19 @@ def network_disk(facts: Facts) -> Iterator[Note]:
 
 @assumption("The kind of a StorageClass", "{0:kind} {0:is a shared file system|are shared file systems}, by the name.")
 def shared_file_system(facts: Facts) -> Iterator[Note]:
-    """No manifest has the class."""
-    for each in assumed_classes(facts.manifests):
-        if each.metadata.name not in facts.cluster.topology.storage_classes:
-            yield note_on(Ref.to(each), origin=Basis.ASSUMED)
+    """No manifest has the class, or its provisioner is unknown."""
+    for each in classes_shared_by_name(facts.manifests, facts.cluster.topology.storage_classes):
+        yield note_on(Ref.to(each), origin=Basis.ASSUMED)
+
+
+@assumption(
+    "The cluster has a default StorageClass",
+    "The claims of {0} get the default StorageClass, because the PersistentVolumes without a class are too few.",
+)
+def default_class(facts: Facts) -> Iterator[Note]:
+    """Without a default class, some of these claims would stay Pending."""
+    users = users_of_default_class(facts.manifests, facts.cluster.topology.storage_classes)
+    return (note_on(each, origin=Basis.ASSUMED) for each in users)
 
 
 @assumption(

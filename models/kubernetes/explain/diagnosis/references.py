@@ -4,12 +4,24 @@ from __future__ import annotations
 
 from collections.abc import Collection, Iterator
 
-from clusterproof.models.kubernetes.api import Labels, Service
+from attrs import evolve
+
+from clusterproof.models.kubernetes.api import Container, Labels, Service, ServicePort
+from clusterproof.models.kubernetes.api.refs import Ref
 from clusterproof.models.kubernetes.components.endpoints import port_targets
+from clusterproof.models.kubernetes.components.initialization import long_running
 from clusterproof.models.kubernetes.decisions.service_ports import Target, ports_listened_on
 from clusterproof.models.kubernetes.explain.catalogue.fix import head_of_service
 from clusterproof.models.kubernetes.explain.diagnosis import codes
-from clusterproof.models.kubernetes.explain.diagnosis.workloads import about_pod, change, edit, pods_text, setting
+from clusterproof.models.kubernetes.explain.diagnosis.guesses import with_port_variable
+from clusterproof.models.kubernetes.explain.diagnosis.workloads import (
+    about_pod,
+    change,
+    edit,
+    pods_text,
+    setting,
+    workloads_with,
+)
 from clusterproof.models.kubernetes.manifests.yaml_writing import yaml_line
 from clusterproof.models.kubernetes.state import Cluster
 from clusterproof.models.kubernetes.state.missing_keys import missing_keys
@@ -25,7 +37,8 @@ def pods_without_keys(c: Cluster, among: Collection[object] | None = None) -> It
         versions = [c.config_maps[m].version for m in c.scope.config_maps_of(p, pod.owner)]
         for missing in missing_keys(c.scope, p, pod.owner, versions) if all(versions) else ():
             text = f"Use a key that {missing.kind}/{missing.name} has, or add the key {missing.key}."
-            yield about_pod(c, p, codes.NEVER_ANSWERS, f"cannot start: {missing}.", text)
+            found = about_pod(c, p, codes.NEVER_ANSWERS, f"cannot start: {missing}.", text)
+            yield evolve(found, involved=(str(Ref(missing.kind, missing.name, c.scope.namespace(p, pod.owner))),))
 
 
 def wrong_references(c: Cluster, s: ServiceId, among: Collection[object] = ()) -> Iterator[Diagnosis]:
@@ -62,11 +75,23 @@ def wrong_references(c: Cluster, s: ServiceId, among: Collection[object] = ()) -
         else:
             text = f"Set {text}"
         target = f"port {port.target_port}{protocol} of {pods_text(c, pods)}"
-        yield Diagnosis(
+        wrong = Diagnosis(
             happened=(f"Service/{s} sends requests to {target}, but {why}.",),
             change=(change(service.source, f"Service/{s}", setting("spec.selector" if among else "spec.ports", text)),),
             codes=(codes.NEVER_ANSWERS,),
+            involved=workloads_with(c, pods),
         )
+        yield with_port_variable(wrong, c, pods[0], _asked_by(port, c, pods[0]))
+
+
+def _asked_by(port: ServicePort, c: Cluster, p: PodId) -> Iterator[tuple[Container, int]]:
+    """The containers that would answer a port of a Service but for their variable PORT, each with the number."""
+    target = port.target_port or port.port
+    for container in long_running(c.scope.template(p, c.pods[p].owner).spec):
+        numbers = [each.container_port for each in container.ports if target in (each.name, each.container_port)]
+        if not (numbers or container.ports) and isinstance(target, int):
+            numbers = [target]
+        yield from ((container, each) for each in numbers)
 
 
 def selector_advice(selector: Labels, labels: Labels, service: Service | None = None) -> str:

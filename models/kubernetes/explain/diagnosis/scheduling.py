@@ -28,6 +28,7 @@ from clusterproof.models.kubernetes.explain.catalogue.refusals import TO_RECREAT
 from clusterproof.models.kubernetes.explain.catalogue.target import Targets, no_targets
 from clusterproof.models.kubernetes.explain.diagnosis import codes
 from clusterproof.models.kubernetes.explain.diagnosis.disks import before_other_storage, is_attached_elsewhere
+from clusterproof.models.kubernetes.explain.diagnosis.guesses import with_places_of_volumes
 from clusterproof.models.kubernetes.explain.diagnosis.placement import PLACEMENT_FIXES, PlacementFix
 from clusterproof.models.kubernetes.explain.diagnosis.rollouts import stopping_first
 from clusterproof.models.kubernetes.explain.diagnosis.room import LackOfRoom, pods_without_room
@@ -40,6 +41,7 @@ from clusterproof.models.kubernetes.explain.diagnosis.workloads import (
     pods_as_subject,
     setting,
     workload_of,
+    workloads_with,
 )
 from clusterproof.models.kubernetes.manifests.yaml_writing import yaml_line
 from clusterproof.models.kubernetes.state import Cluster, Pod
@@ -88,7 +90,23 @@ def pods_without_node(c: Cluster, targets: Targets = no_targets) -> Iterator[Dia
             groups.setdefault((refusals_text(incoming.spec, reasons), changes, _code(reasons)), []).append(p)
     for (error, changes, code), pods in groups.items():
         happened = with_full_stop(f"{pods_as_subject(c, pods)} cannot be scheduled: {error}")
-        yield Diagnosis(happened=(happened,), change=changes, about=tuple(pods), codes=(code,))
+        found = Diagnosis(happened=(happened,), change=changes, about=tuple(pods), codes=(code,))
+        yield _with_its_grounds(found, c, pods[0])
+
+
+def _with_its_grounds(found: Diagnosis, c: Cluster, p: PodId) -> Diagnosis:
+    """Add the other pods and the volumes that keep a pod off the nodes."""
+    reasons = refusals_of_nodes(c, p, c.pods[p])
+    assert reasons is not None
+    crowded = {n for n, each in reasons.items() if _is_caused_by_pods(each)}
+    found = attrs.evolve(found, involved=workloads_with(c, (q for q, pod in c.pods.items() if pod.node in crowded)))
+    has_volumes = any("volumes" in each.fields for each in reasons.values())
+    return with_places_of_volumes(found, c, p) if has_volumes else found
+
+
+def _is_caused_by_pods(refusal: Refusal) -> bool:
+    """A refusal without a field comes from the anti-affinity of another pod."""
+    return not refusal.fields or not all(each.startswith(("node", "tolerations", "volumes")) for each in refusal.fields)
 
 
 def _code(reasons: Mapping[str, Refusal]) -> str:

@@ -4,6 +4,8 @@ from __future__ import annotations
 
 from collections.abc import Iterable, Iterator, Mapping
 
+from attrs import evolve
+
 from clusterproof.groups import reachable
 from clusterproof.models.kubernetes import api
 from clusterproof.models.kubernetes.api.needs import API_SERVER, Effect, Need
@@ -15,7 +17,13 @@ from clusterproof.models.kubernetes.explain.catalogue.starts import start_in_par
 from clusterproof.models.kubernetes.explain.catalogue.target import Target, Targets, no_targets
 from clusterproof.models.kubernetes.explain.catalogue.waits import do_without, list_unready_pods, release_lock_first
 from clusterproof.models.kubernetes.explain.diagnosis import codes
-from clusterproof.models.kubernetes.explain.diagnosis.workloads import about_pod, advice, pods_text, workload_of
+from clusterproof.models.kubernetes.explain.diagnosis.workloads import (
+    about_pod,
+    advice,
+    pods_text,
+    workload_of,
+    workloads_with,
+)
 from clusterproof.models.kubernetes.state import Cluster, Container, ContainerState
 from clusterproof.models.kubernetes.state.names import NeededId, PodId, WorkloadId
 from clusterproof.system import Diagnosis
@@ -70,7 +78,8 @@ def pods_without_dependencies(
                 cycle, fixes = _cycle(c, p, need, targets)
                 happened = f"{_SYMPTOMS[need.effect]}, because it needs {_what(need)}.{cycle}"
                 code = _code(c, p, need, is_cycle=bool(cycle))
-                yield about_pod(c, p, code, happened, advice(*fixes) or _change(need))
+                found = about_pod(c, p, code, happened, advice(*fixes) or _change(need))
+                yield evolve(found, involved=workloads_with(c, _awaited_pods(c, p)))
 
 
 def _code(c: Cluster, p: PodId, need: Need, *, is_cycle: bool) -> str | None:

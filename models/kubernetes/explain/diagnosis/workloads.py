@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 from collections import Counter
-from collections.abc import Mapping, Sequence
+from collections.abc import Iterable, Mapping, Sequence
 from typing import Any
 
 from clusterproof.data_classes import frozen
@@ -127,6 +127,12 @@ def workload_of(scope: ClusterScope, p: PodId, owner: OwnerId | None) -> PodOwne
         deployment = scope.deployments[of.deployment][-1]
         return PodOwner(scope.full_name_of(of.deployment), deployment.source, deployment.selector, manifest=deployment)
     return workload_of_job(owner, of) if isinstance(of, JobScope) else None
+
+
+def workloads_with(c: Cluster, pods: Iterable[PodId]) -> tuple[str, ...]:
+    """The full names of the workloads that have created those of some pods that exist."""
+    found = (workload_of(c.scope, p, c.pods[p].owner) for p in pods if p in c.pods)
+    return tuple(dict.fromkeys(each.name for each in found if each))
 
 
 def pods_text(c: Cluster, pods: Sequence[PodId]) -> str:

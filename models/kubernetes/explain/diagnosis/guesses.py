@@ -1,0 +1,134 @@
+"""The guesses on which a diagnosis rests, each with the option or the field that states the fact.
+
+A diagnosis has a guess only if its cause would not exist without it, and if the user has not stated the fact.
+"""
+
+from __future__ import annotations
+
+import shlex
+from collections.abc import Iterable, Iterator
+
+from attrs import evolve
+
+from clusterproof.models.kubernetes.api import Container
+from clusterproof.models.kubernetes.api.storage import DEFAULT_CLASS_NAME, VolumeKind
+from clusterproof.models.kubernetes.components import volumes
+from clusterproof.models.kubernetes.decisions.ports import PORT_VARIABLE, listening_port, listens_on
+from clusterproof.models.kubernetes.decisions.scheduling.volume_binding import IN_USE
+from clusterproof.models.kubernetes.explain.diagnosis.workloads import workloads_with
+from clusterproof.models.kubernetes.state import Cluster
+from clusterproof.models.kubernetes.state.names import ClaimId, PodId
+from clusterproof.models.kubernetes.state.storage_scope import ClaimScope, StorageGuess
+from clusterproof.system import Diagnosis
+from clusterproof.wording import capitalized, series, some_of
+
+NOT_EXEMPT = (
+    "The API server is assumed to enforce Pod Security in this namespace. If it exempts the namespace, as Talos does "
+    "with kube-system, the label pod-security.kubernetes.io/enforce has no effect; remove it from the Namespace."
+)
+_BOUND = StorageGuess.NO_DEFAULT_CLASS, StorageGuess.NO_OTHER_VOLUME
+
+
+def with_disks_in_use(found: Diagnosis, c: Cluster, p: PodId) -> Diagnosis:
+    """The diagnosis of a bound pod that waits for the disks that other nodes have."""
+    pod = c.pods[p]
+    held = [each for each in c.scope.claims_of(p, pod.owner) if c.claims[each].attached not in (None, pod.node)]
+    guesses = [_about_a_disk(c, p, each) for each in held]
+    return _with_claims(found, c, held, guesses if all(guesses) else ())  # one stated disk is enough for the wait
+
+
+def _about_a_disk(c: Cluster, p: PodId, name: ClaimId) -> str:
+    claim = c.scope.claims[name]
+    if claim.guess is None:
+        return ""
+    if claim.guess in _BOUND:
+        return _about_a_binding(name, claim)
+    guess, node = _assumed_to_make(claim, "network disks"), c.claims[name].attached
+    assert node is not None
+    if not c.machines[node].up:  # a local disk would stay on that node
+        return f"{guess} If all nodes can mount its volumes at once, add {_option(claim, 'shared')}."
+    usual = ", as in k3s, kind and minikube" if claim.class_name == DEFAULT_CLASS_NAME else ""
+    return " ".join((guess, f"If they are local{usual}, add {_option(claim, 'local')}.", *_on_a_local_disk(c, p, name)))
+
+
+def _on_a_local_disk(c: Cluster, p: PodId, name: ClaimId) -> Iterator[str]:
+    """The check passes on a local disk, but the model cannot see what two pods do to the same files."""
+    holders = [q for q in c.scope.claims[name].pods if q in c.pods and c.pods[q].node == c.claims[name].attached]
+    is_one_workload = workloads_with(c, holders) == workloads_with(c, [p])
+    if is_one_workload and all(c.pods[q].owner != c.pods[p].owner for q in holders):
+        yield "The rollout then finishes, but the old and the new pod use the same files at once."
+    elif holders:
+        yield "The pods then share one node, and use the same files at once."
+
+
+def with_places_of_volumes(found: Diagnosis, c: Cluster, p: PodId) -> Diagnosis:
+    """The diagnosis of a pod that some nodes refuse because of its volumes."""
+    pod = c.pods[p]
+    usable = zip(c.scope.claims_of(p, pod.owner), volumes.usable_nodes(c, p, pod), strict=True)
+    confining = {name: each.reason for name, each in usable if not each.nodes.issuperset(c.scope.nodes)}
+    guesses = (_about_a_place(c, name) for name, reason in confining.items() if reason != IN_USE)
+    return _with_claims(found, c, confining, guesses)
+
+
+def _about_a_place(c: Cluster, name: ClaimId) -> str:
+    claim, volume = c.scope.claims[name], c.claims[name].volume
+    if claim.guess in _BOUND:
+        return _about_a_binding(name, claim)
+    if claim.guess is None or volume is None or (reach := c.scope.volumes[volume].reach) == "cluster":
+        return ""  # only the allowedTopologies of its class confine it
+    guess = _assumed_to_make(claim, "local disks" if reach == "node" else "disks that stay in one zone")
+    return f"{guess} If every node can attach them, add {_option(claim, 'network')}."
+
+
+def _about_a_binding(name: ClaimId, claim: ClaimScope) -> str:
+    guess = f"PersistentVolumeClaim/{name} is assumed to get {some_of(claim.volumes)}, and no other volume."
+    if claim.guess is StorageGuess.NO_DEFAULT_CLASS:
+        return f"{guess} If the cluster has a default StorageClass, add {_option(claim, 'local')} (or network)."
+    return (
+        f"{guess} If the cluster has others, add their manifests. If {_class_of(claim)} provisions one, "
+        "reserve the PersistentVolume for the claim that it is meant for, with claimRef."
+    )
+
+
+def _assumed_to_make(claim: ClaimScope, disks: str) -> str:
+    why = ", because of its name" if claim.guess is StorageGuess.KIND_BY_NAME else ""
+    return f"{capitalized(_class_of(claim))} is assumed to make {disks}{why}."
+
+
+def _class_of(claim: ClaimScope) -> str:
+    is_default = claim.class_name == DEFAULT_CLASS_NAME
+    return "the default StorageClass" if is_default else f"the StorageClass {claim.class_name}"
+
+
+def _option(claim: ClaimScope, kind: VolumeKind) -> str:
+    return f"--set {shlex.quote(f'storage_classes={claim.class_name}={kind}')}"
+
+
+def _with_claims(found: Diagnosis, c: Cluster, claims: Iterable[ClaimId], guesses: Iterable[str]) -> Diagnosis:
+    """The diagnosis with the guesses about some claims, and with the objects that decide about their volumes."""
+    involved = [*found.involved]
+    for name in claims:
+        claim = c.scope.claims[name]
+        involved += (f"PersistentVolumeClaim/{name}", f"StorageClass/{claim.class_name}")
+        involved += (each for each in claim.volumes if c.scope.volumes[each].given)
+        involved += workloads_with(c, claim.pods)
+    return evolve(found, guesses=tuple(dict.fromkeys(filter(None, guesses))), involved=tuple(involved))
+
+
+def with_port_variable(found: Diagnosis, c: Cluster, p: PodId, asked: Iterable[tuple[Container, int]]) -> Diagnosis:
+    """The diagnosis of a pod in which some ports are closed. asked: each of them, with its container."""
+    maps = [each for each in c.scope.config_maps_of(p, c.pods[p].owner) if each in c.scope.config_maps]
+    contents = [c.scope.config_maps[each][-1] for each in maps]
+    for container, port in asked:
+        own = listening_port(container, contents)
+        if own is None or listens_on(container, port, own):
+            continue
+        missing = sorted({own, port} - {each.container_port for each in container.ports})
+        guess = (
+            f"The container {container.name} is assumed to obey its variable {PORT_VARIABLE}, which is {own}. "
+            f"If it listens on {port}, declare containerPort {series(map(str, missing))}."
+        )
+        sources = (f"ConfigMap/{m}" for m, each in zip(maps, contents, strict=True) if PORT_VARIABLE in each.data)
+        imported = () if PORT_VARIABLE in container.environment else sources
+        return evolve(found, guesses=(guess,), involved=(*found.involved, *imported))
+    return found
