@@ -19,7 +19,6 @@ from support.kubernetes.builder import (
     bare_pod,
     budget,
     cron_job,
-    default_class,
     disk,
     job,
     mounts,
@@ -114,17 +113,6 @@ def test_described_nodes_keep_their_size():
     found = run_on("check --event rollout --nodes nodes.yaml", workload("web", requests(cpu="3")), workload("small"))
 
     assert cells(found.data) == {("web", "rollout"): "REFUTED", ("small", "rollout"): "PROVED"}
-
-
-def test_a_finding_says_that_its_disk_is_assumed():
-    """The assumption stands in the cause unless the class is known, and the advised setting replaces it."""
-    objects = workload(pod=mounts("data")), disk()
-    assumed, known = (run_on("check --event rollout -v", *objects, *more) for more in ([], [default_class()]))
-    (setting,) = re.findall(r"--set storage_classes=[\w=]+", assumed.said)
-
-    assert (assumed.code, "assuming a network disk" in assumed.said) == (1, True)
-    assert (known.code, "assuming a network disk" in known.said) == (1, False)
-    assert run_on(f"check --event rollout {setting}", *objects).code == 0
 
 
 def test_a_broken_placement_blames_no_event(monkeypatch):

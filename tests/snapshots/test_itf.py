@@ -50,7 +50,7 @@ def tuples_of(kind: type) -> st.SearchStrategy:
 
 FIELDS[Why] = {"says": text, "witnesses": tuples_of(Witness), "notes": texts, "happened": texts, "change": texts}
 FIELDS[Why] |= {"blame": texts, "is_own": st.booleans(), "has_unusual_placement": st.booleans()}
-FIELDS[Why] |= {"codes": texts, "failure": text}
+FIELDS[Why] |= {"codes": texts, "failure": text, "guesses": texts, "involved": texts}
 FIELDS[RefutedCell] = {"workload": text, "event": text}
 FIELDS[Trial] = {
     "effect": st.sampled_from(Effect),

@@ -75,7 +75,7 @@ def _of_flaw(finding: Finding, answers: Sequence[Answer], outcome: ReportData) -
     codes = dict.fromkeys(code for each in finding.traces for code in each.codes)
     code = next((each for each in first.codes if each != UNKNOWN_CAUSE and each in CODES), "")
     diffs: list[Diff] = []
-    rows = [*_causes(finding, is_explained=bool(code)), (GUESS, _guesses(finding, outcome))]
+    rows = [*_causes(finding, is_explained=bool(code)), *((GUESS, [each]) for each in _guesses(finding, outcome))]
     if outcome.since:
         earlier = (outcome.judgement.earlier.get(each.key) for each in answers)
         rows.append(("why now", [*dict.fromkeys(each.note for each in earlier if each and each.note)]))

@@ -51,6 +51,7 @@ EXTRA_LETTERS = (140, 70)
 ALWAYS_SHOWN = (
     "defaults",
     "shared-file-system",
+    "default-class",
     "host-path",
     "node-repair",
     "date",

@@ -42,7 +42,7 @@ def _about_a_disk(c: Cluster, p: PodId, name: ClaimId) -> str:
     if claim.guess is None:
         return ""
     if claim.guess in _BOUND:
-        return _about_a_binding(name, claim)
+        return _about_a_binding(claim)
     guess, node = _assumed_to_make(claim, "network disks"), c.claims[name].attached
     assert node is not None
     if not c.machines[node].up:  # a local disk would stay on that node
@@ -73,20 +73,24 @@ def with_places_of_volumes(found: Diagnosis, c: Cluster, p: PodId) -> Diagnosis:
 def _about_a_place(c: Cluster, name: ClaimId) -> str:
     claim, volume = c.scope.claims[name], c.claims[name].volume
     if claim.guess in _BOUND:
-        return _about_a_binding(name, claim)
+        return _about_a_binding(claim)
     if claim.guess is None or volume is None or (reach := c.scope.volumes[volume].reach) == "cluster":
         return ""  # only the allowedTopologies of its class confine it
     guess = _assumed_to_make(claim, "local disks" if reach == "node" else "disks that stay in one zone")
     return f"{guess} If every node can attach them, add {_option(claim, 'network')}."
 
 
-def _about_a_binding(name: ClaimId, claim: ClaimScope) -> str:
-    guess = f"PersistentVolumeClaim/{name} is assumed to get {some_of(claim.volumes)}, and no other volume."
+def _about_a_binding(claim: ClaimScope) -> str:
+    """It leaves out the name of the claim, so that all claims which compete for some volumes share one sentence."""
+    only = f"are assumed to get {some_of(claim.volumes)}, and no other volume."
     if claim.guess is StorageGuess.NO_DEFAULT_CLASS:
-        return f"{guess} If the cluster has a default StorageClass, add {_option(claim, 'local')} (or network)."
+        return (
+            f"The claims without a class {only} If the cluster has a default StorageClass, "
+            f"give the kind of its disks, as in {_option(claim, 'local')}."
+        )
     return (
-        f"{guess} If the cluster has others, add their manifests. If {_class_of(claim)} provisions one, "
-        "reserve the PersistentVolume for the claim that it is meant for, with claimRef."
+        f"The claims of {_class_of(claim)} {only} If the cluster has others, add their manifests. "
+        "If that class provisions volumes, reserve each PersistentVolume for its own claim with claimRef."
     )
 
 
