@@ -7,6 +7,7 @@ import re
 from clusterproof.data_classes import frozen
 from clusterproof.models.kubernetes.api.metadata import ObjectMeta, Source
 from clusterproof.models.kubernetes.api.refs import Ref
+from clusterproof.models.kubernetes.api.yaml_nodes import ListNode, MapNode, Node, node_at
 
 PREFIX = "clusterproof/"
 """The prefix of the annotations for a drill. The annotations of a custom object apply to its workloads."""
@@ -116,13 +117,16 @@ _GROUPS_WITHOUT_PODS = (
     ".traefik.containo.us",
     ".traefik.io",
 )
+_KINDS_OF_RULES = re.compile(r"(Class|Constraints|Definition|Policy|Rule|Runtime)$")
+"""Matches kinds that describe the pods of other objects, and so may list containers without running any."""
 _KINDS_WITHOUT_PODS = re.compile(
-    r"(Backup|Binding|Claim|Class|Config|Configuration|Constraints|Dashboard|Datasource|Definition|Filter|Group|"
-    r"Identity|Link|Policy|Pool|Profile|Repository|Role|Route|Rule|Runtime|Schedule|Secret|Stream|Topic|User)$"
+    r"(Backup|Binding|Claim|Config|Configuration|Dashboard|Datasource|Filter|Group|Identity|Link|Pool|Profile|"
+    r"Repository|Role|Route|Schedule|Secret|Stream|Topic|User)$"
 )
+"""Matches kinds that seldom have pods."""
 
 
-def makes_pods(group: str, kind: str, *, is_stored: bool) -> bool | None:
+def makes_pods(group: str, kind: str, content: Node | None, *, is_stored: bool) -> bool | None:
     """Whether pods belong to an object that no workload of the manifests describes; None if that is unknown.
 
     is_stored: whether the object was read from a cluster.
@@ -131,5 +135,19 @@ def makes_pods(group: str, kind: str, *, is_stored: bool) -> bool | None:
         return True
     if kind in INSTALLERS.get(group, ()):
         return not is_stored
-    has_none = "." not in group or f".{group}".endswith(_GROUPS_WITHOUT_PODS) or _KINDS_WITHOUT_PODS.search(kind)
-    return False if is_stored or has_none else None
+    if is_stored or "." not in group or f".{group}".endswith(_GROUPS_WITHOUT_PODS) or _KINDS_OF_RULES.search(kind):
+        return False
+    return False if _KINDS_WITHOUT_PODS.search(kind) and not _lists_containers(content) else None
+
+
+def _lists_containers(node: Node | None) -> bool:
+    """Whether a list of containers of a pod stands anywhere in a node. Azure's storage has `containers`, too."""
+    if isinstance(node, ListNode):
+        return any(map(_lists_containers, node.items))
+    if not isinstance(node, MapNode):
+        return False
+    containers = node_at(node, "containers")
+    for container in containers.items if isinstance(containers, ListNode) else ():
+        if any(node_at(container, key) for key in ("image", "command", "env", "resources")):
+            return True
+    return any(_lists_containers(each.node) for each in node.entries.values())

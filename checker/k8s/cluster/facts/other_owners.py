@@ -15,13 +15,14 @@ def other_owners(
 
     declared: the group and the kind of what the user has described with `--kinds`.
     """
-    stored = {each.key for each in manifests.written if each.is_stored}
+    written = {each.key: each for each in manifests.written}
     makers = {(by.kind, by.metadata.namespace, by.metadata.name) for by in manifests.made.values()}
     for each in manifests.others:
         group = each.api_version.rpartition("/")[0]
         identity = each.kind, each.metadata.namespace, each.metadata.name
-        is_stored = (group, *identity) in stored
-        has_pods = (group, each.kind) in declared or makes_pods(group, each.kind, is_stored=is_stored)
+        own = written.get((group, *identity))
+        content, is_stored = (own.node, own.is_stored) if own else (None, False)
+        has_pods = (group, each.kind) in declared or makes_pods(group, each.kind, content, is_stored=is_stored)
         if identity not in makers and has_pods is not False:
             yield each, bool(has_pods)
 

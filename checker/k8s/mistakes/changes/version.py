@@ -150,8 +150,10 @@ class Version:
 
     def may_make_objects(self, ref: Ref) -> bool:
         """Whether an operator may create pods, Services or Secrets for one of its objects."""
-        group, kind, *_ = self.objects[ref].written.key
-        return makes_pods(group, kind, is_stored=False) is not False or ("." in group and "Secret" in kind)
+        written = self.objects[ref].written
+        group, kind, *_ = written.key
+        may_have_pods = makes_pods(group, kind, written.node, is_stored=False) is not False
+        return may_have_pods or ("." in group and "Secret" in kind)
 
     def key(self, unit: Unit) -> UnitKey:
         """What identifies one of its units in the other version."""
