@@ -85,6 +85,14 @@ _TOOLS = (
     ),
     Tool("CUE", "CUE package", r".*\.cue", _KINDS, is_generator=True, command="cue export --out yaml ./{folder}"),
     Tool(
+        "Dhall",
+        "Dhall program",
+        r".*\.dhall",
+        _KINDS,
+        is_generator=True,
+        command="dhall-to-yaml --documents --file {file}",
+    ),
+    Tool(
         TEMPLATE_ENGINE,
         "template folder",
         r".*[.-](j2|jinja2?|erb|tm?pl|tftpl|template|envsubst|in)",

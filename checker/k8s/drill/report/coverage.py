@@ -77,7 +77,7 @@ def read_text(result: DrillResult) -> str:
     if named := [*dict.fromkeys(_SOURCES.get(each, each) for each in sources)]:
         text += f" from {listed(named, 2)}"
     marks = [f"environment {each.environment}" for each in coverage.folders if each.environment and each.declaration]
-    if any(each.guessed_in is not None for each in coverage.folders):
+    if any(each.has_guessed_sources for each in coverage.folders):
         marks.append("guessed")
     if defaults := sum(each.has_default_values for each in units):
         marks.append(f"{counted(defaults, 'chart')} with default values")

@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import os
 from pathlib import Path
 
 import pytest
@@ -63,17 +64,24 @@ def test_usual_hidden_folders_are_searched():
     assert replicas(read({".k8s/web.yaml": workload("web"), ".cache/old.yaml": workload("old")})) == {"web": 1}
 
 
-def test_a_folder_that_cannot_be_listed_costs_only_itself(monkeypatch):
-    """A folder without permission is named, and the rest is read."""
-    write({"data/db/a.yaml": "", "k8s/web.yaml": workload("web")})
-    iterdir = Path.iterdir
+@pytest.mark.parametrize("can_be_listed", [False, True])
+def test_a_folder_without_permission_costs_only_itself(monkeypatch, can_be_listed):
+    """A folder whose files cannot be reached is named, and the rest is read."""
+    write({"data/db/a.yaml": "", "data/db/start.sh": "", "k8s/web.yaml": workload("web")})
 
-    def guarded(folder):
-        if folder.name == "db":
-            raise PermissionError(13, "Permission denied")
-        return iterdir(folder)
+    def guard(owner, name, is_denied):  # root may read anything, so chmod would not do
+        original = getattr(owner, name)
 
-    monkeypatch.setattr(Path, "iterdir", guarded)
+        def guarded(path, *arguments, **options):
+            if is_denied(Path(str(path))):
+                raise PermissionError(13, "Permission denied")
+            return original(path, *arguments, **options)
+
+        monkeypatch.setattr(owner, name, guarded)
+
+    guard(Path, "iterdir", lambda path: path.name == "db" and not can_be_listed)
+    for name in ("stat", "lstat"):
+        guard(os, name, lambda path: path.parent.name == "db")
     found = read({})
 
     assert replicas(found) == {"web": 1}
