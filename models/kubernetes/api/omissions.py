@@ -86,6 +86,11 @@ class Omission:
         return self.reason not in (Reason.FIELD, Reason.OPERATOR, Reason.INTERRUPTED)
 
     @property
+    def fails_to_render(self) -> bool:
+        """Whether it is a source that fails in a way that no option mends. A link that is not followed is no source."""
+        return self.reason is Reason.FAILED and self.kind != "link"
+
+    @property
     def advice(self) -> str:
         """The detail, with what the user can do about it."""
         return _ADVICE.get(self.reason, "{}").format(self.detail or self.reason.value)

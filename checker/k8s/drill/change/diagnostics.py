@@ -18,9 +18,13 @@ from clusterproof.checker.k8s.drill.result import DrillResult
 from clusterproof.checker.k8s.events.catalogue import CHANGE
 from clusterproof.checker.k8s.mistakes.notes import Severity
 from clusterproof.checker.reports.conclusion.answers import Answer, alerts, findings
-from clusterproof.checker.reports.conclusion.gaps import omitted_name
-from clusterproof.checker.reports.diagnostics.diagnostic import Diagnostic, FlawKey, Impact, Level, OtherSubject
+from clusterproof.checker.reports.diagnostics.diagnostic import Diagnostic, FlawKey, Impact, Level
 from clusterproof.checker.reports.diagnostics.news import NOT_READ
+from clusterproof.checker.reports.diagnostics.of_sources import (
+    omission_keys,
+    render_error_diagnostics,
+    source_diagnostic,
+)
 from clusterproof.checker.request.omissions import sentence
 from clusterproof.checker.results.codes import CODES, Rank
 from clusterproof.groups import grouped
@@ -67,13 +71,9 @@ def _of_omissions(found: ChangeResult) -> Iterator[Diagnostic]:
     result = found.result
     errors = found.change.errors
     for each in result.new_refusals:
-        yield Diagnostic(level=Level.ERROR, code="refused", title=sentence(each), keys=_keys("refused", [each]))
-    for first, *others in grouped((each.detail, each) for each in errors.new).values():  # units may share a base
-        names = (f"{each.kind} {each.name}" for each in others)
-        also = tuple(OtherSubject(name, f"{name} does not render") for name in names)
-        keys = _keys(NOT_READ, [first, *others])
-        yield attrs.evolve(_of_unit("render-error", "does not render", first), also=also, keys=keys)
-    yield from (_of_unit("download-failed", "could not be downloaded", each) for each in errors.downloads)
+        yield Diagnostic(level=Level.ERROR, code="refused", title=sentence(each), keys=omission_keys("refused", [each]))
+    yield from render_error_diagnostics(errors.new)
+    yield from (source_diagnostic("download-failed", "could not be downloaded", each) for each in errors.downloads)
     said = {*result.new_refusals, *errors.new, *errors.downloads}
     yield from (_not_read(unread_before(each, found), []) for each in result.unrendered if each not in said)
     failing = result.coverage.omitted if result.is_strict else result.coverage.missing
@@ -85,23 +85,7 @@ def _of_omissions(found: ChangeResult) -> Iterator[Diagnostic]:
 
 
 def _not_read(title: str, omitted: Iterable[Omission]) -> Diagnostic:
-    return Diagnostic(level=Level.ERROR, code=NOT_READ, title=title, keys=_keys(NOT_READ, omitted))
-
-
-def _keys(code: str, omitted: Iterable[Omission]) -> tuple[FlawKey, ...]:
-    """A check knows a part that does not render or download only as NOT_READ."""
-    return tuple(FlawKey((code,), (omitted_name(each),)) for each in omitted)
-
-
-def _of_unit(code: str, what: str, omission: Omission) -> Diagnostic:
-    return Diagnostic(
-        level=Level.ERROR,
-        code=code,
-        title=f"{omission.kind} {omission.name} {what}",
-        place=str(omission.source or ""),
-        details=(("reason", omission.detail),),
-        keys=_keys(NOT_READ, [omission]),
-    )
+    return Diagnostic(level=Level.ERROR, code=NOT_READ, title=title, keys=omission_keys(NOT_READ, omitted))
 
 
 def _with_defects(key: FlawKey, ordinary: DrillResult) -> FlawKey:
