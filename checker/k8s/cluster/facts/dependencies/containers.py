@@ -55,7 +55,7 @@ def command_dependencies(
 
     def calls(command: Setting, purpose: Purpose, origin: Origin) -> Iterator[Dependency]:
         for call in hosts.called(command.text, namespace, variables):
-            is_certain = call.destination.is_certain and not command.has_default_number
+            is_certain = call.destination.is_certain and not command.has_doubtful_number
             yield Dependency(
                 workload=workload,
                 service=service_name(call.service),

@@ -49,7 +49,8 @@ _LOOKUPS = re.compile(r"nslookup|dig|getent|host")
 _BEFORE_PROGRAM = re.compile(r"until|while|if|then|do|else|exec|eval|timeout|env|busybox|!|\[\[?|-\S*|\d+s?|\w+=\S*|")
 _NO_HOST_FLAG = re.compile(r"(?<!\S)(?:-[UudanD]|--(?:user(?:name)?|dbname|database|pass(?:word)?))[ =]+[\"']?\Z")
 _OWN_NAMESPACE = re.compile(r"\$\(cat /[\w./]{0,80}/namespace\)")
-_SEPARATOR = re.compile(r"[|`]|&&|\$\(")
+_SEPARATOR = re.compile(r"[|`]|&&|(?<=\$)\(")
+"""Matches the end of a command. It keeps the `$` of `$(`, which shows that a host or a port may go on."""
 _IGNORES_FAILURE = re.compile(rf"\|\|\s*(?:true|:|exit 0|echo|{_CLIENTS.pattern})(?!\w)")
 """Matches a command whose failure is ignored, or that falls back to another host."""
 _WAITS_FOR_FAILURE = re.compile(rf"\b(?:while|until\s+!)\s+(?:{_CLIENTS.pattern})\s[^|&]*\Z")

@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 import pytest
-from support.kubernetes.builder import Object, cron_job, init, job, probe, service, thing, with_metadata, workload
+from support.kubernetes.builder import Object, cron_job, env, init, job, probe, service, thing, with_metadata, workload
 from support.kubernetes.deployers import ARGO, FLUX, effect, hook, version
 
 from clusterproof.checker.k8s.cluster.facts.dependencies.discovery import Dependencies
@@ -79,6 +79,11 @@ def test_a_deleted_hook(name: str) -> None:
         (WAIT, "fails"),
         (f"set -e\n# if it is slow, wait\n{WAIT}\necho done", "fails"),
         ("wait_for.sh job-wr migrate", "fails"),
+        ("wait_for.sh job-we migrate", "fails"),
+        ("kubectl wait --for=condition=complete job -n default migrate", "fails"),
+        ("kubectl wait job --for condition=complete --timeout=5m migrate", "fails"),
+        ("kubectl wait --for=condition=complete job -n other migrate", ""),
+        ("kubectl wait --for=condition=complete job -n migrate other", ""),
         ("until kubectl get job migrate -o jsonpath={.status.succeeded} | grep 1; do sleep 1; done", "fails"),
         ('while [ "$(kubectl get job/migrate -o jsonpath={.status.succeeded})" != 1 ]; do sleep 1; done', "fails"),
         (f'echo "Checking if it is done"; {WAIT}', "fails"),
@@ -97,6 +102,15 @@ def test_a_deleted_hook(name: str) -> None:
 def test_only_an_unconditional_wait_for_a_job_fails(script: str, expected: str) -> None:
     """A script that may go on without the Job only warns."""
     assert effect(version(FILES, [workload(pod=init(script)), EXPIRING]), code="deleted-too-early") == expected
+
+
+@pytest.mark.parametrize("before", [[], ["-n", "default"]])
+def test_kubectl_may_be_the_entry_point(before: list[str]) -> None:
+    """The arguments alone show the wait."""
+    waiter = {"name": "wait", "image": "kubectl:1", "args": [*before, *WAIT.split()[1:]]}
+    new = version(FILES, [workload(pod={"initContainers": [waiter]}), EXPIRING])
+
+    assert effect(new, code="deleted-too-early") == "fails"
 
 
 @pytest.mark.parametrize(
@@ -134,6 +148,7 @@ def test_a_job_that_is_created_again_only_warns(kind: str, spec: Object, migrati
         ("pg_isready -h cart", {}, "warns"),
         ("nc -z cart ${PORT:-8080}", {}, "warns"),
         ("mysqladmin ping -h cart -p1234", {}, "warns"),
+        ("mongosh --host cart -p 1234", {}, "warns"),
         ('if [ "$A" ]; then until nc -z cart 8080; do sleep 1; done; fi', {}, "warns"),
     ],
 )
@@ -143,3 +158,32 @@ def test_a_call_of_a_closed_port(script: str, fields: Object, expected: str) -> 
         new = version(FILES, [client, workload("cart"), service("cart", **fields)])
 
         assert effect(new, code="closed-port") == expected
+
+
+@pytest.mark.parametrize(
+    ("script", "expected"),
+    [
+        ("curl -f http://cart/ready", "fails"),
+        ("curl -f http://cart/$PAGE", "fails"),
+        ("curl -f http://cart:$PORT/", "fails"),
+        ('curl -f "http://cart":8081/', "fails"),
+        ('curl -f "http://cart":8080/', ""),
+        ("curl -f http://cart:$(SECRET_PORT)/", ""),
+        ("curl -f http://cart:`cat /port`/", ""),
+        ("curl -f http://$(CART_SERVICE_HOST):$(CART_SERVICE_PORT)/", ""),
+        ("curl -f http://cart.${NS}.svc:8080/", ""),
+        ("curl -f http://cart.$(NS).svc:8080/", ""),
+        ("curl -f http://cart.`cat /namespace`.svc:8080/", ""),
+        ("curl -f http://cart${DOMAIN}:8080/", ""),
+        ("curl -f http://cart$(DOMAIN):8080/", ""),
+        ("pg_isready -h cart -p $(SECRET_PORT)", ""),
+        ("PORT=8080; curl -f http://cart:$PORT/", "warns"),
+        ("for PORT in 8080; do true; done; curl -f http://cart:$PORT/", "warns"),
+    ],
+)
+def test_a_port_that_cannot_be_read_is_not_invented(script: str, expected: str) -> None:
+    """The default of a scheme counts only if the host ends, and a script may replace the container's variable."""
+    client = workload(pod=init(script, **env(PORT="81")))
+    new = version(FILES, [client, workload("cart"), service("cart", ports=[{"port": 8080}])])
+
+    assert effect(new, code="closed-port") == expected
