@@ -49,7 +49,7 @@ def request_for(monkeypatch):
 
     def requested(words: str):
         ran = prove(words)
-        assert ran.err == "clusterproof: stopped\n"
+        assert ran.err.splitlines()[-1] == "clusterproof: stopped"
         return seen.pop()
 
     monkeypatch.setattr(check, "prepare_subject", stop)

@@ -13,15 +13,18 @@ import attrs
 
 from clusterproof.checker.check.obligations import Obligations
 from clusterproof.checker.k8s.recovery.caveats.additions import Additions
+from clusterproof.checker.k8s.recovery.plan import EventPlan, WorkloadGroup
 from clusterproof.checker.k8s.recovery.questions import Question
 from clusterproof.checker.request.request import Request
 from clusterproof.checker.request.subject import Subject
 from clusterproof.checker.results.reasons import ONLY_SIMULATED, joined_reasons, parts_of
 from clusterproof.checker.results.result import CheckResult, PropertyKey, PropertyResult
-from clusterproof.checker.results.stop_reason import StoppedBy, stopped_by
+from clusterproof.checker.results.stop_reason import StoppedBy, StopReason, stopped_by
 from clusterproof.checker.results.verdict import Verdict
 from clusterproof.groups import grouped
 from clusterproof.limits import Effect, Limit, LimitKind
+from clusterproof.models.kubernetes.manifests.limits import MAX_REPLICAS, replicas_option
+from clusterproof.models.kubernetes.setup.workloads import full_name, replicas_of, workloads_of
 from clusterproof.runtime.compiled import Compiled
 from clusterproof.runtime.instances import PropertyInstance
 from clusterproof.system import Bounds, System
@@ -86,6 +89,16 @@ def with_allowed_work(request: Request, subject: Subject, *, counts_pods: bool) 
         return system
     factor = GENERAL_STATES_FACTOR * MAX_GENERAL_PODS // max(pods, MAX_GENERAL_PODS)
     return attrs.evolve(system, general_states_factor=max(1, factor))
+
+
+def exceeding_the_model(plan: EventPlan, group: WorkloadGroup) -> StopReason:
+    """Why a group has no search. If one workload has too many replicas by itself, the reason names its option."""
+    for each in workloads_of(plan.whole.inputs.applied[0]):
+        is_large = full_name(each) in group.workloads and (replicas_of(each) or 0) > MAX_REPLICAS
+        if is_large and (option := replicas_option(each)):
+            advice = f"Try fewer with {option}, or use clusterproof drill."
+            return StopReason(f"At most {MAX_REPLICAS} replicas of a workload can be checked. {advice}")
+    return StopReason("There are too many pods or objects for this command. Use clusterproof drill instead.")
 
 
 def is_too_large(one: PropertyResult) -> bool:
