@@ -5,8 +5,7 @@ from __future__ import annotations
 from collections.abc import Collection, Iterator
 from typing import TYPE_CHECKING
 
-from clusterproof.checker.request.omissions import _init as init_command
-from clusterproof.checker.request.omissions import _name as unit_name
+from clusterproof.checker.request.omissions import init_command, unit_name
 from clusterproof.wording import some_of
 
 if TYPE_CHECKING:
