@@ -6,7 +6,7 @@ A diagnosis has a guess only if its cause would not exist without it, and if the
 from __future__ import annotations
 
 import shlex
-from collections.abc import Iterable, Iterator
+from collections.abc import Iterable
 
 from attrs import evolve
 
@@ -15,7 +15,7 @@ from clusterproof.models.kubernetes.api.storage import DEFAULT_CLASS_NAME, Volum
 from clusterproof.models.kubernetes.components import volumes
 from clusterproof.models.kubernetes.decisions.ports import PORT_VARIABLE, listening_port, listens_on
 from clusterproof.models.kubernetes.decisions.scheduling.volume_binding import IN_USE
-from clusterproof.models.kubernetes.explain.diagnosis.workloads import workloads_with
+from clusterproof.models.kubernetes.explain.diagnosis.workloads import workload_of, workloads_with
 from clusterproof.models.kubernetes.state import Cluster
 from clusterproof.models.kubernetes.state.names import ClaimId, PodId
 from clusterproof.models.kubernetes.state.storage_scope import ClaimScope, StorageGuess
@@ -48,17 +48,15 @@ def _about_a_disk(c: Cluster, p: PodId, name: ClaimId) -> str:
     if not c.machines[node].up:  # a local disk would stay on that node
         return f"{guess} If all nodes can mount its volumes at once, add {_option(claim, 'shared')}."
     usual = ", as in k3s, kind and minikube" if claim.class_name == DEFAULT_CLASS_NAME else ""
-    return " ".join((guess, f"If they are local{usual}, add {_option(claim, 'local')}.", *_on_a_local_disk(c, p, name)))
+    return f"{guess} If they are local{usual}, add {_option(claim, 'local')}. {_on_a_local_disk(c, p, claim)}"
 
 
-def _on_a_local_disk(c: Cluster, p: PodId, name: ClaimId) -> Iterator[str]:
+def _on_a_local_disk(c: Cluster, p: PodId, claim: ClaimScope) -> str:
     """The check passes on a local disk, but the model cannot see what two pods do to the same files."""
-    holders = [q for q in c.scope.claims[name].pods if q in c.pods and c.pods[q].node == c.claims[name].attached]
-    is_one_workload = workloads_with(c, holders) == workloads_with(c, [p])
-    if is_one_workload and all(c.pods[q].owner != c.pods[p].owner for q in holders):
-        yield "The rollout then finishes, but the old and the new pod use the same files at once."
-    elif holders:
-        yield "The pods then share one node, and use the same files at once."
+    workload = workload_of(c.scope, p, c.pods[p].owner)
+    if workload and workload.replicas == 1 and workloads_with(c, claim.pods) == (workload.name,):
+        return "The rollout then finishes, but the old and the new pod use the same files at once."
+    return "The pods then share one node, and use the same files at once."
 
 
 def with_places_of_volumes(found: Diagnosis, c: Cluster, p: PodId) -> Diagnosis:
