@@ -192,6 +192,7 @@ def test_no_search_reads_what_the_key_leaves_out(checkout: Checkout) -> None:
     in_the_key |= {f"{each}.written" for each in ("exploring", "stage", "starts")}  # the group with its servers
     beside_searches = {"excused.described", "spared_nodes.facts"}  # for lines of the report, and no cell
     beside_searches |= {"broken_now.described", "broken_now.facts"}  # `--from` compares what is broken now
+    beside_searches |= {"playback.facts"}  # the clients of the API server, for an assumption that changes no cell
     beside_searches |= {"drains.facts"}  # unknown parts, which only add a limit to a cell that has passed
     # The account has no cells.
     beside_searches |= {"owners.described", "hindrances.described", "hindrances.facts", "hindrances.written"}

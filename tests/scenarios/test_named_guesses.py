@@ -7,7 +7,19 @@ from typing import NamedTuple
 
 import pytest
 from support.harness.commands import run_command, run_on
-from support.kubernetes.builder import as_text, budget, env, mounts, service, thing, with_metadata, workload
+from support.kubernetes.builder import (
+    apart,
+    as_text,
+    budget,
+    env,
+    init,
+    mounts,
+    ports,
+    service,
+    thing,
+    with_metadata,
+    workload,
+)
 from support.kubernetes.guessed_inputs import (
     IMPORTS,
     RECREATE,
@@ -59,6 +71,18 @@ def database(name):
     """Return two pods with a disk each, of which a drain must evict one after the other."""
     pods = workload(kind="StatefulSet", replicas=2, volumeClaimTemplates=[one_node_claim(storage_class=name)])
     return pods, budget(maxUnavailable=1)
+
+
+def csi_volume(name, driver):
+    """Return a PersistentVolume of a class."""
+    return volume(storage_class=name, nfs=None, csi={"driver": driver, "volumeHandle": "one"})
+
+
+def awaited(*declared):
+    """Return a workload that waits for port 7070 of another one, whose PORT is 8080."""
+    api = workload("api", env(PORT="8080") | ports(*declared) | {"readinessProbe": None})
+    waiting = workload(pod=init("until nc -z api 7070; do sleep 1; done"))
+    return app(api, service("api", ports=[{"port": 7070}]), waiting)
 
 
 def sources(*folders):
@@ -116,6 +140,22 @@ ROWS = {
         stated=app(*database("own"), storage_class("own", "topolvm.io")),
         event="drain",
     ),
+    "a pod that repels its successor cannot follow a local disk": Row(
+        app(workload(pod=mounts("data") | apart()), one_node_claim()),
+        "multi-attach",
+        "--set storage_classes=default=shared",
+    ),
+    "a local disk that is in use would not move as a network disk": Row(
+        app(workload(pod=mounts("data") | apart()), one_node_claim(storage_class="local-path")),
+        "unschedulable",
+        "--set storage_classes=local-path=shared",
+    ),
+    "an unknown driver makes disks": Row(
+        app(*with_disk("nas"), csi_volume("nas", "example.com/nas")),
+        "multi-attach",
+        "--set storage_classes=nas=shared",
+        stated=app(*with_disk("nas"), csi_volume("nas", "ebs.csi.aws.com")),
+    ),
     "a container listens only on PORT": Row(
         app(workload(container=env(PORT="8080") | probed_on(9100, 9100))),
         "never-answers",
@@ -127,6 +167,12 @@ ROWS = {
         "never-answers",
         "PORT, which is 3000. If it listens on 9100, declare containerPort 3000 and 9100",
         mended=app(workload(container=IMPORTS | probed_on(9100, 3000, 9100, probe="readinessProbe")), SETTINGS),
+    ),
+    "an awaited container listens only on PORT": Row(
+        awaited(7070),
+        "replicas-converge",
+        "PORT, which is 8080. If it listens on 7070, declare containerPort 8080",
+        mended=awaited(7070, 8080),
     ),
     "nothing is exempt from Pod Security": Row(
         in_baseline(**{"pod-security.kubernetes.io/enforce": "baseline"}),
@@ -238,6 +284,10 @@ JOINED = {
     "a claim": ([workload(pod=mounts("data"))], [one_node_claim()]),
     "a ConfigMap with PORT": ([workload(container=IMPORTS | probed_on(80))], [SETTINGS]),
     "a quota": ([workload()], [thing("ResourceQuota", "one", spec={"hard": {"pods": 1}})]),
+    "a quota that demands requests": (
+        [workload()],
+        [thing("ResourceQuota", "one", spec={"hard": {"requests.cpu": 1}})],
+    ),
     "a second user of a claim": (
         [workload(pod=mounts("data"), **RECREATE), one_node_claim()],
         [workload("db", pod=mounts("data"), **RECREATE)],
@@ -253,6 +303,37 @@ def test_every_kind_of_cause_can_join_sources(own, others):
 
     assert found.code == 1
     assert any("shop" in each and "other" in each and "clusterproof init" in each for each in found.details("guess"))
+
+
+def test_a_taken_node_port_names_both_sources():
+    """Kubernetes would refuse the second Service only if both sources are deployed."""
+    exposed = {"type": "NodePort", "ports": [{"port": 80, "nodePort": 30080}]}
+
+    found = proved(
+        {f"{e}/all.yaml": as_text(workload(e), service(e, **exposed)) for e in ("web", "db")}, "--event=rollout"
+    )
+
+    (guess,) = found.details("guess")
+    assert (found.code, "db and web" in guess) == (2, True)
+
+
+def test_an_error_names_the_assumed_default_class():
+    """The claim would fit a shared volume, if a second claim did not suggest a default class."""
+    others = workload("db", pod=mounts("db"), **RECREATE), one_node_claim("db"), volume()
+
+    assert any('storageClassName: ""' in each for each in run_on(ROLLOUT, *with_disk(), *others).details("guess"))
+    assert run_on(ROLLOUT, *with_disk(""), *others).code == 0
+
+
+def test_the_options_for_several_classes_add_up():
+    """A further option keeps the earlier ones, and the classes of the check file."""
+    files = app(*with_disk(), workload("db", pod=mounts("db")), one_node_claim("db", "fast"))
+    options = re.findall(r"--set (\S+)\.", " ".join(proved(files, "--event=rollout").details("guess")))
+    stated = files | {"clusterproof.yaml": "{sources: [{path: app.yaml}], drill: {storage_classes: {default: local}}}"}
+
+    assert len(options) == 2
+    assert proved(files, "--event=rollout", *(f"--set={each}" for each in options)).code == 0
+    assert proved(stated, "--event=rollout", "--set=storage_classes=fast=local").code == 0
 
 
 def test_a_guess_reaches_every_report():

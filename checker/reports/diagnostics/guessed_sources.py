@@ -26,5 +26,5 @@ def _guesses(folder: Deployed, objects: Collection[str]) -> Iterator[str]:
     if len(roots) > 1:
         names = some_of(unit_name(each.unit) for each in roots)
         yield f"This error joins objects of {names}, which are assumed to be deployed together."
-    for unit in (each for each in units if each.guessed_values):
+    for unit in (each for each in units if each.guessed_values and not folder.has_requested_environment):
         yield f"The values of {unit_name(unit.unit)} are assumed to be those in {some_of(unit.guessed_values)}."

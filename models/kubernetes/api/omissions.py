@@ -8,6 +8,7 @@ from attrs import field
 
 from clusterproof.data_classes import frozen
 from clusterproof.models.kubernetes.api.metadata import Source
+from clusterproof.models.kubernetes.api.refs import Ref
 
 
 class Reason(Enum):
@@ -72,8 +73,15 @@ class Omission:
     """Whether the detail is a whole message that begins with this place."""
     lacks_source: bool = False
     """Whether it is an object of Flux whose source is in no file."""
+    conflicts_with: str = field(default="", eq=False)
+    """The full name of another object without which it would have been read."""
     destinations: frozenset[str] = field(default=frozenset(), eq=False)
     """The namespaces that it deploys into; empty if they are unknown."""
+
+    @property
+    def objects(self) -> tuple[str, ...]:
+        """The full names of the object that could not be read, and of the one with which it conflicts."""
+        return str(Ref(self.kind, self.name, self.namespace or "default")), *filter(None, [self.conflicts_with])
 
     @property
     def is_remote(self) -> bool:

@@ -11,6 +11,7 @@ from clusterproof.models.kubernetes import api
 from clusterproof.models.kubernetes.api.refs import Ref
 from clusterproof.models.kubernetes.api.status import Identity
 from clusterproof.models.kubernetes.api.workloads import DEPLOYMENT_KINDS
+from clusterproof.models.kubernetes.decisions.scheduling.node_ports import host_ports
 from clusterproof.models.kubernetes.state.names import DeploymentId, PodId, WorkloadId
 from clusterproof.models.kubernetes.state.scope import ClusterScope
 
@@ -88,6 +89,11 @@ def with_pod_spec(workload: Workload, **fields: Any) -> Workload:
     """The same workload with other values in some fields of its pod spec."""
     template = template_of(workload)
     return with_template(workload, attrs.evolve(template, spec=attrs.evolve(template.spec, **fields)))
+
+
+def may_repel_its_successor(spec: api.PodSpec) -> bool:
+    """Whether a pod may keep the next pod of its workload off its node."""
+    return bool(spec.required_pod_anti_affinity) or next(host_ports(spec), None) is not None
 
 
 def replicas_of(workload: Workload) -> int | None:

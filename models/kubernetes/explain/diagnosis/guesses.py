@@ -16,6 +16,7 @@ from clusterproof.models.kubernetes.components import volumes
 from clusterproof.models.kubernetes.decisions.ports import PORT_VARIABLE, listening_port, listens_on
 from clusterproof.models.kubernetes.decisions.scheduling.volume_binding import IN_USE
 from clusterproof.models.kubernetes.explain.diagnosis.workloads import workload_of, workloads_with
+from clusterproof.models.kubernetes.setup.workloads import may_repel_its_successor
 from clusterproof.models.kubernetes.state import Cluster
 from clusterproof.models.kubernetes.state.names import ClaimId, PodId
 from clusterproof.models.kubernetes.state.storage_scope import ClaimScope, StorageGuess
@@ -25,6 +26,10 @@ from clusterproof.wording import capitalized, series, some_of
 NOT_EXEMPT = (
     "The API server is assumed to enforce Pod Security in this namespace. If it exempts the namespace, as Talos does "
     "with kube-system, the label pod-security.kubernetes.io/enforce has no effect; remove it from the Namespace."
+)
+_DEFAULT_CLASS = (
+    "The claims without a class are assumed to get a default StorageClass, because the PersistentVolumes without a "
+    'class are too few. If a claim is meant for one of those volumes, give it storageClassName: "".'
 )
 _BOUND = StorageGuess.NO_DEFAULT_CLASS, StorageGuess.NO_OTHER_VOLUME
 
@@ -38,17 +43,27 @@ def with_disks_in_use(found: Diagnosis, c: Cluster, p: PodId) -> Diagnosis:
 
 
 def _about_a_disk(c: Cluster, p: PodId, name: ClaimId) -> str:
-    claim = c.scope.claims[name]
-    if claim.guess is None:
-        return ""
-    if claim.guess in _BOUND:
+    claim, held = c.scope.claims[name], c.claims[name]
+    assert held.attached is not None
+    assert held.volume is not None
+    if c.scope.volumes[held.volume].has_unknown_driver:
+        guess = f"{held.volume} is assumed to be a disk, because its CSI driver is unknown."
+        if claim.class_name == DEFAULT_CLASS_NAME:  # the volume has no class that a setting could name
+            return f"{guess} If all nodes can mount it at once, give it and its claim the mode ReadWriteMany."
+        return f"{guess} {_if_shared(claim)}"
+    if claim.guess is StorageGuess.NO_DEFAULT_CLASS:
         return _about_a_binding(claim)
-    guess, node = _assumed_to_make(claim, "network disks"), c.claims[name].attached
-    assert node is not None
-    if not c.machines[node].up:  # a local disk would stay on that node
-        return f"{guess} If all nodes can mount its volumes at once, add {_option(claim, 'shared')}."
+    if claim.guess in (None, StorageGuess.NO_OTHER_VOLUME):  # another volume of the same class would be a disk, too
+        return ""
+    guess, spec = _assumed_to_make(claim, "network disks"), c.scope.template(p, c.pods[p].owner).spec
+    if not c.machines[held.attached].up or may_repel_its_successor(spec):  # the pod could not follow a local disk
+        return f"{guess} {_if_shared(claim)}"
     usual = ", as in k3s, kind and minikube" if claim.class_name == DEFAULT_CLASS_NAME else ""
     return f"{guess} If they are local{usual}, add {_option(claim, 'local')}. {_on_a_local_disk(c, p, claim)}"
+
+
+def _if_shared(claim: ClaimScope) -> str:
+    return f"If all nodes can mount such a volume at once, add {_option(claim, 'shared')}."
 
 
 def _on_a_local_disk(c: Cluster, p: PodId, claim: ClaimScope) -> str:
@@ -75,6 +90,8 @@ def _about_a_place(c: Cluster, name: ClaimId) -> str:
     if claim.guess is None or volume is None or (reach := c.scope.volumes[volume].reach) == "cluster":
         return ""  # only the allowedTopologies of its class confine it
     guess = _assumed_to_make(claim, "local disks" if reach == "node" else "disks that stay in one zone")
+    if (home := c.claims[name].home) and volumes.is_used_on(c, name, home):  # a disk could not leave that pod
+        return f"{guess} {_if_shared(claim)}"
     return f"{guess} If every node can attach them, add {_option(claim, 'network')}."
 
 
@@ -108,13 +125,15 @@ def _option(claim: ClaimScope, kind: VolumeKind) -> str:
 
 def _with_claims(found: Diagnosis, c: Cluster, claims: Iterable[ClaimId], guesses: Iterable[str]) -> Diagnosis:
     """The diagnosis with the guesses about some claims, and with the objects that decide about their volumes."""
-    involved = [*found.involved]
+    involved, guesses = [*found.involved], [*filter(None, guesses)]
     for name in claims:
         claim = c.scope.claims[name]
+        if claim.has_assumed_class and guesses:
+            guesses.append(_DEFAULT_CLASS)
         involved += (f"PersistentVolumeClaim/{name}", f"StorageClass/{claim.class_name}")
         involved += (each for each in claim.volumes if c.scope.volumes[each].given)
         involved += workloads_with(c, claim.pods)
-    return evolve(found, guesses=tuple(dict.fromkeys(filter(None, guesses))), involved=tuple(involved))
+    return evolve(found, guesses=tuple(dict.fromkeys(guesses)), involved=tuple(involved))
 
 
 def with_port_variable(found: Diagnosis, c: Cluster, p: PodId, asked: Iterable[tuple[Container, int]]) -> Diagnosis:

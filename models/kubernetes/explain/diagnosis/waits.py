@@ -17,6 +17,7 @@ from clusterproof.models.kubernetes.explain.catalogue.starts import start_in_par
 from clusterproof.models.kubernetes.explain.catalogue.target import Target, Targets, no_targets
 from clusterproof.models.kubernetes.explain.catalogue.waits import do_without, list_unready_pods, release_lock_first
 from clusterproof.models.kubernetes.explain.diagnosis import codes
+from clusterproof.models.kubernetes.explain.diagnosis.references import wrong_references
 from clusterproof.models.kubernetes.explain.diagnosis.workloads import (
     about_pod,
     advice,
@@ -79,7 +80,17 @@ def pods_without_dependencies(
                 happened = f"{_SYMPTOMS[need.effect]}, because it needs {_what(need)}.{cycle}"
                 code = _code(c, p, need, is_cycle=bool(cycle))
                 found = about_pod(c, p, code, happened, advice(*fixes) or _change(need))
-                yield evolve(found, involved=workloads_with(c, _awaited_pods(c, p)))
+                yield _with_its_grounds(found, c, need)
+
+
+def _with_its_grounds(found: Diagnosis, c: Cluster, need: Need) -> Diagnosis:
+    """Add the workloads that a need waits for, and the guess by which their Service may lead to a closed port."""
+    needed = c.scope.needed.get(NeededId(need.target))
+    if needed is None:
+        return found
+    closed = [*wrong_references(c, needed.service)] if needed.service else []
+    involved = (*workloads_with(c, needed.pods), *(name for each in closed for name in each.involved))
+    return evolve(found, guesses=tuple(guess for each in closed for guess in each.guesses), involved=involved)
 
 
 def _code(c: Cluster, p: PodId, need: Need, *, is_cycle: bool) -> str | None:

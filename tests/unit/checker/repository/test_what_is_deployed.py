@@ -52,6 +52,7 @@ def test_an_overlay_of_most_parts_replaces_its_base(overlay):
     [
         pytest.param({PROD: "resources: [../../base/api]"}, id="few parts"),
         pytest.param({"examples/small/kustomization.yaml": MOST_PARTS}, id="an example"),
+        pytest.param({"overlays/preview/kustomization.yaml": MOST_PARTS}, id="a preview"),
         pytest.param(
             {"base/kustomization.yaml": "resources: [api, db/app.yaml, web/app.yaml]"}
             | {PROD: "resources: [../../base/api]"},
