@@ -7,9 +7,11 @@ from typing import Any
 
 import attrs
 
+from clusterproof.checker.k8s.cluster.scope.parameters import overriding
 from clusterproof.checker.reports.diagnostics.change_diffs import objects_and_secrets
 from clusterproof.checker.reports.diagnostics.findings import findings
 from clusterproof.checker.repository.fixes.edits import edits_json
+from clusterproof.checker.request.request import Request
 from clusterproof.checker.results.result import CheckResult, PropertyKey, PropertyResult
 from clusterproof.checker.results.trace import Trace
 from clusterproof.checker.results.trial import Effect, Trial
@@ -41,6 +43,32 @@ def _joined_traces(traces: Sequence[Trace]) -> Iterator[tuple[Trace, Trace]]:
         change = tuple(dict.fromkeys(replaced.get(line, line) for line in why.change))
         if change != why.change:
             yield trace, attrs.evolve(trace, why=attrs.evolve(why, change=change))
+
+
+def without_hidden_edits(result: CheckResult, request: Request) -> CheckResult:
+    """A change of a field that a setting overrides keeps only its words, because the file has another value."""
+
+    def shown(lines: Sequence[str]) -> tuple[str, ...]:
+        return tuple(_unless_hidden(each, request) for each in lines)
+
+    def of_trace(trace: Trace) -> Trace:
+        if (why := trace.why) is None:
+            return trace
+        trial = why.trial and attrs.evolve(why.trial, changes=shown(why.trial.changes))
+        new = attrs.evolve(why, change=shown(why.change), trial=trial)
+        return trace if new == why else attrs.evolve(trace, why=new)
+
+    def of_all(properties: Sequence[PropertyResult]) -> tuple[PropertyResult, ...]:
+        return tuple(attrs.evolve(one, traces=tuple(map(of_trace, one.traces))) for one in properties)
+
+    return attrs.evolve(result, properties=of_all(result.properties), unrecovered=of_all(result.unrecovered))
+
+
+def _unless_hidden(line: str, request: Request) -> str:
+    change = SuggestedChange.of(line)
+    if why := overriding(request, (patch for fix in change.fixes for patch in fix.patches)):
+        return SuggestedChange(f"{change.summary} {why}", object_name=change.object_name, place=change.place)
+    return line
 
 
 def fixes_json(result: CheckResult, applied: Sequence[Manifests]) -> list[dict[str, Any]]:

@@ -25,8 +25,8 @@ from clusterproof.models.kubernetes.manifests.resources import value_of
 from clusterproof.models.kubernetes.manifests.secret_values import SecretValues
 from clusterproof.models.kubernetes.manifests.yaml_writing import INDENT, MAX_FLOW_WIDTH, flow_text, short_lines
 
-FIRST_STEP = "Step 1: Make this change, and apply it to the cluster."
-SECOND_STEP = "Step 2: After step 1 is applied, make this change and apply it."
+FIRST_STEP = "Step 1 of 2: Apply this change first. It only prepares the fix."
+SECOND_STEP = "Step 2 of 2: After step 1 is in the cluster, apply this change."
 
 
 def diffs_of(fix: Fix, written: Sequence[WrittenObject], secret_values: Collection[str]) -> tuple[Diff, ...]:

@@ -25,7 +25,7 @@ from clusterproof.models.kubernetes.manifests.containers import (
     read_container_amounts,
     read_resource_amounts,
 )
-from clusterproof.models.kubernetes.manifests.errors import ManifestError
+from clusterproof.models.kubernetes.manifests.errors import ManifestError, quoted
 from clusterproof.models.kubernetes.manifests.fields import Fields
 from clusterproof.models.kubernetes.manifests.lists import text_at
 from clusterproof.models.kubernetes.manifests.metadata import read_metadata, read_template_metadata
@@ -60,10 +60,10 @@ def read_pod_template(
     template = workload.required_fields("template", "write the pod template (render patches first)")
     labels, annotations = read_template_metadata(template)
     spec_fields = template.required_fields("spec", "write the template's spec with its containers")
-    spec = _read_spec(spec_fields, annotations, claims)
-    if spec.restart_policy not in restart_policies:
+    if (policy := spec_fields.text("restartPolicy", None) or "Always") not in restart_policies:
         words = " or ".join(restart_policies)
-        spec_fields.fail("restartPolicy", f"is {spec.restart_policy}; write {words}, no other is allowed here")
+        spec_fields.fail("restartPolicy", f"is {quoted(policy)}; write {words}, no other is allowed here")
+    spec = _read_spec(spec_fields, annotations, claims)
     # Source: ValidatePodTemplateSpec, and ValidatePodTemplateSpecForReplicaSet with its like for the other kinds
     if spec_fields.items("ephemeralContainers"):
         spec_fields.fail("ephemeralContainers", "is not allowed in a template; remove it, and use kubectl debug")

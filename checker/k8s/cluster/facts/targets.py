@@ -35,7 +35,7 @@ def target_of(application: Application, name: str) -> Target:
     manifests, workloads, workload = application.manifests, application.workloads, application.workload(name)
     written, namespace = application.written(workload), workload.metadata.namespace
     services = {name_of(each): each for each in manifests.services if selects(each, workload)}
-    own_budgets = (each for each in manifests.pod_disruption_budgets if selects(each, workload))
+    budgets = [each for each in manifests.pod_disruption_budgets if selects(each, workload)]
     ungated = (each for each in application.backends if each.service in services and each.gate == "no")
     tight = [each for each in manifests.resource_quotas if "pods" in each.hard]
     wanted = sum(wanted_pods(each, application.nodes) for each in workloads) if tight else 0
@@ -48,7 +48,8 @@ def target_of(application: Application, name: str) -> Target:
         document=application.written_objects.get(name),
         containers=application_containers(template_of(written).spec),
         ports=sorted((port for each in services.values() for port in each.ports), key=is_side_port),
-        budgets=sorted(own_budgets, key=lambda budget: -sum(selects(budget, each) for each in workloads)),
+        budgets=budgets,
+        guarded={budget.metadata.name: [each for each in workloads if selects(budget, each)] for budget in budgets},
         budget_names=application.budget_names,
         job_labels=[job.template.labels for job in manifests.jobs if job.metadata.namespace == namespace],
         pods_needed=2,

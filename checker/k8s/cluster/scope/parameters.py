@@ -6,7 +6,7 @@
 from __future__ import annotations
 
 import re
-from collections.abc import Mapping
+from collections.abc import Iterable, Mapping
 from typing import Any
 
 import attrs
@@ -62,6 +62,12 @@ def hiding_parameter(request: Request, patch: Mapping[str, Any]) -> str:
         if (kind, name.rpartition("/")[2]) == (patch["kind"].lower(), patch["metadata"]["name"]) and field in fields:
             return key
     return ""
+
+
+def overriding(request: Request, patches: Iterable[Mapping[str, Any]]) -> str:
+    """The sentence that a report has instead of the edits of some patches, if a setting hides one; else empty."""
+    key = next(filter(None, (hiding_parameter(request, each) for each in patches)), "")
+    return key and f"The setting {key} overrides the manifest, so change or remove that setting."
 
 
 def _parts(key: str) -> tuple[str, str, str]:

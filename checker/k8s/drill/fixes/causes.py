@@ -7,7 +7,7 @@ import attrs
 
 from clusterproof.checker.k8s.cluster.facts.applications import Application
 from clusterproof.checker.k8s.cluster.nodes.workers import workers_of
-from clusterproof.checker.k8s.cluster.scope.parameters import hiding_parameter
+from clusterproof.checker.k8s.cluster.scope.parameters import hiding_parameter, overriding
 from clusterproof.checker.k8s.drill.model.causes import Harm
 from clusterproof.checker.k8s.drill.model.proposals import ProposedFix
 from clusterproof.checker.k8s.drill.plan.coverage import Coverage
@@ -46,7 +46,13 @@ def cause_of(fix: Fix, name: str, written: Application, fixed: Application) -> s
 def blaming_settings(fix: ProposedFix, request: Request) -> ProposedFix:
     """Blame a setting instead of the written field that it overrides."""
     key = next(filter(None, (hiding_parameter(request, patch) for patch in fix.patches)), "")
-    return attrs.evolve(fix, cause=f"the setting {key}={request.settings[key]}") if key else fix
+    if not key:
+        return fix
+    cause, what_to_do = (
+        f"the setting {key}={request.settings[key]}",
+        f"{fix.what_to_do} {overriding(request, fix.patches)}",
+    )
+    return attrs.evolve(fix, cause=cause, what_to_do=what_to_do, is_overridden=True)
 
 
 def with_true_count(harm: Harm, request: Request, coverage: Coverage) -> Harm:

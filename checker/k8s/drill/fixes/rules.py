@@ -54,6 +54,8 @@ class FixRule:
         """The fix for the workload with a full name; None if there is nothing to change."""
         target = target_of(application, workload)
         fix = self.make(target)
+        if fix and not (fix.documents or fix.unwritable):  # mere words cannot be tried
+            return None
         if fix and not fix.caution and self.reach is not Reach.NONE:  # a trial lets all nodes mount a missing claim
             for claim in Invented(claims=missing_claims(application.manifests)).of(target.workload)[:1]:
                 return attrs.evolve(fix, condition=f"several nodes can mount the claim {claim.name} at a time")

@@ -36,6 +36,8 @@ class ProposedFix(Fix):
     """The outcomes that it changed in the trial."""
     is_stacked: bool = False
     """Whether it was tried on top of other fixes."""
+    is_overridden: bool = False
+    """Whether a setting hides a field that it changes, so that no report may show it as an edit of the files."""
     doubt: Reason | None = None
     """Why the drill of the whole cluster has made a question of it."""
     may_lack_room: bool = False

@@ -131,7 +131,7 @@ class Describer:
         return quoted_field(written, cause.field, self._result.secret_values) if written else ()
 
     def _diffs(self, fixes: Iterable[ProposedFix]) -> tuple[Diff, ...]:
-        shown = (each for each in fixes if not _asks_for_a_second_pod(each) and not _labels_nodes(each))
+        shown = (e for e in fixes if not (e.is_overridden or _asks_for_a_second_pod(e) or _labels_nodes(e)))
         return tuple(
             diff for each in shown for diff in diffs_of(each, self._result.written, self._result.secret_values)
         )
@@ -209,8 +209,10 @@ class Describer:
             if single and single.reason:
                 yield "consider", single.reason
             return
-        if fix.caution or fix.steps:
+        if fix.caution or fix.steps or fix.is_overridden:
             yield "fix", fix.what_to_do
+        elif fix.drawback:
+            yield "drawback", fix.drawback
         if fix.caution:
             yield "caution", fix.caution
 

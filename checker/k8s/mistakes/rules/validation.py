@@ -10,7 +10,7 @@ from clusterproof.checker.k8s.mistakes.rule import ManifestFacts, mistake
 from clusterproof.checker.k8s.mistakes.rules.reading import QUOTED, note_of_remark
 from clusterproof.models.kubernetes.api.remarks import Flaw
 
-_CORRECT = "Correct the name or the indentation of the field, or remove the field."
+_CORRECT = "Correct the name or the indentation of the field."
 
 
 def _notes(facts: ManifestFacts, flaw: Flaw) -> Iterator[tuple[Note, Delivery | None]]:

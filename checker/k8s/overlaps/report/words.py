@@ -5,6 +5,7 @@ from __future__ import annotations
 from collections.abc import Iterable, Iterator, Mapping, Sequence
 
 from clusterproof.checker.k8s.cluster.nodes.workers import workers_of
+from clusterproof.checker.k8s.cluster.scope.parameters import overriding
 from clusterproof.checker.k8s.drill.model.outcome import FOREVER
 from clusterproof.checker.k8s.overlaps.fixes import GATE, VERSION_WITH_GATE
 from clusterproof.checker.k8s.overlaps.pairs import EVENTS, SHOWN_AS, Pair, is_planned
@@ -17,6 +18,7 @@ from clusterproof.checker.repository.fixes.diffs import diffs_of
 from clusterproof.checker.results.diff import Diff
 from clusterproof.checker.results.verdict import Verdict
 from clusterproof.groups import grouped
+from clusterproof.models.kubernetes.explain.catalogue.fix import Fix
 from clusterproof.wording import counted, duration, limited, listed, series
 
 Row = tuple[str, list[str]]
@@ -98,10 +100,15 @@ def fix_text(fix: TriedFix | None) -> str:
 
 def fix_diffs(finding: Finding, plan: OverlapPlan) -> list[Diff]:
     """The edit of the user's YAML; empty if the fix is none."""
-    if finding.fix is None or finding.fix.fix is None:
-        return []
     manifests = plan.facts.manifests
-    return [*diffs_of(finding.fix.fix, manifests.written, manifests.secret_values)]
+    fixes = editing_fixes(finding, plan)
+    return [diff for each in fixes for diff in diffs_of(each, manifests.written, manifests.secret_values)]
+
+
+def editing_fixes(finding: Finding, plan: OverlapPlan) -> list[Fix]:
+    """The fix of a finding, if it edits the manifests and no setting overrides that edit."""
+    fix = finding.fix.fix if finding.fix else None
+    return [fix] if fix and not overriding(plan.facts.request, fix.patches) else []
 
 
 def cause_rows(finding: Finding, plan: OverlapPlan) -> Iterator[Row]:

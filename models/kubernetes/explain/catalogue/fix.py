@@ -54,11 +54,13 @@ class Fix:
     first_patch: Yaml | None = None
     """What the steps apply before the only patch, if they need two updates."""
     what_to_do: str = ""
-    """The action in imperative sentences, which end with the steps."""
+    """The action in imperative sentences, with the steps and the drawback."""
     condition: str = ""
     """A clause that follows "only if". The fix does harm unless the condition holds."""
     price: str = ""
     """A sentence on the harm that the user has to accept."""
+    drawback: str = ""
+    """A sentence of `what_to_do` on a cost that needs no consent. A report shows it even beside a bare diff."""
     costs_an_outage: bool = False
     """Whether the price is an outage, which is then no harm for a trial."""
     may_leave_old_pods: bool = False
@@ -74,11 +76,13 @@ class Fix:
         """The patches and the new objects."""
         return *self.patches, *self.resources
 
-    def saying(self, what_to_do: str, condition: str = "", price: str = "") -> Fix:
-        """The same patches with their words. what_to_do: whole sentences, to which the steps are added."""
+    def saying(self, what_to_do: str, condition: str = "", price: str = "", drawback: str = "") -> Fix:
+        """The same patches with their words. what_to_do: whole sentences; the steps and the drawback follow them."""
         if what_to_do and self.steps:
             what_to_do += f" To do so, {self.steps}."
-        return attrs.evolve(self, what_to_do=what_to_do, condition=condition, price=price)
+        if drawback:
+            what_to_do += f" {drawback}"
+        return attrs.evolve(self, what_to_do=what_to_do, condition=condition, price=price, drawback=drawback)
 
 
 def caution_for(fixes: Sequence[Fix]) -> str:

@@ -56,13 +56,21 @@ def _reached(target: Target) -> Iterator[tuple[api.Container, int]]:
 
 def ask_earlier(target: Target) -> Fix | None:
     """Remove the initial delay of late readiness probes, and shorten their period."""
-    late = [
-        {"name": each.name, "readinessProbe": _earlier(probe)}
+    late = {
+        each.name: probe
         for each in template_of(target.workload).spec.containers
         if (probe := each.readiness_probe) and probe.initial_delay_seconds + probe.period_seconds > 20
-    ]
-    what_to_do = f"Run the readiness probe every {_SHORT_PERIOD} seconds, without an initial delay."
-    return pod_fix(target.workload, {"containers": late}).saying(what_to_do) if late else None
+    }
+    if not late:
+        return None
+    # The delay may be all that lets a program warm up, or lets a replica catch up before a rollout stops the next one.
+    sees_only_a_port = any(each.handler == "tcpSocket" for each in late.values())
+    condition = "the probe fails until a new pod has warmed up and has all its data"
+    containers = [{"name": name, "readinessProbe": _earlier(probe)} for name, probe in late.items()]
+    return pod_fix(target.workload, {"containers": containers}).saying(
+        f"Run the readiness probe every {_SHORT_PERIOD} seconds, without an initial delay.",
+        condition if sees_only_a_port or target.has_data else "",
+    )
 
 
 def _earlier(probe: api.Probe) -> dict[str, int]:

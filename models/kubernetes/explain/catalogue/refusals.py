@@ -37,6 +37,8 @@ def anew(kind: str) -> str:
         return (
             f"delete the {kind} with kubectl delete --cascade=orphan, which keeps its pods, and then apply the change"
         )
+    if kind == "Pod":
+        return "delete the Pod, which loses its files outside of persistent volumes, and then apply the change"
     return f"delete the {kind}, and then apply the change"
 
 

@@ -78,7 +78,9 @@ class Target:
     ports: Sequence[api.ServicePort]
     """The ports of its Services, those that clients use first."""
     budgets: Sequence[api.PodDisruptionBudget]
-    """The budgets that select its pods, the widest first."""
+    """The budgets that select its pods."""
+    guarded: Mapping[str, Sequence[Workload]]
+    """All the workloads that each of these budgets selects, by the name of the budget."""
     budget_names: Collection[str]
     """The names of all budgets, with their namespaces."""
     job_labels: Sequence[api.Labels]
@@ -110,6 +112,11 @@ class Target:
     """The number of pods that the tightest of them refuses; negative if it admits more."""
     memory_uses: Mapping[str, int]
     """The most bytes that each container was seen to use."""
+
+    @property
+    def has_data(self) -> bool:
+        """Whether its pods seem to keep data."""
+        return isinstance(self.workload, api.StatefulSet) or self.twice.answer is Twice.HAS_DATA
 
 
 Targets = Callable[[str], Target | None]

@@ -8,7 +8,11 @@ from clusterproof.models.kubernetes.explain.diagnosis.workloads import advice, w
 from clusterproof.models.kubernetes.state import Cluster, Pod
 from clusterproof.models.kubernetes.state.names import PodId
 
-OWN_VOLUMES = "Give each pod its own volume. If pods share files, keep them on one node with a required podAffinity."
+OWN_VOLUMES = (
+    "Give each pod its own volume; a new one starts empty. If the pods must share files, keep them on one node with a "
+    "required podAffinity, although a PodDisruptionBudget may then block drains. A database also needs one replica and "
+    "the strategy Recreate, or two pods will write its files at once."
+)
 
 
 def for_a_volume_in_use(c: Cluster, targets: Targets, p: PodId, pod: Pod) -> str:

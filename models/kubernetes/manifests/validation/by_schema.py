@@ -11,6 +11,7 @@ from clusterproof.models.kubernetes.api.remarks import Flaw
 from clusterproof.models.kubernetes.api.rest.decoding import DecodingError, allowed_types, decoded
 from clusterproof.models.kubernetes.api.rest.schemas import Schema
 from clusterproof.models.kubernetes.api.rest.values import Body, Json
+from clusterproof.models.kubernetes.manifests.validation.enumerations import allowed_values
 from clusterproof.models.kubernetes.manifests.validation.problem import Problem, Steps, path_of
 from clusterproof.models.kubernetes.manifests.validation.unknown_names import misspelt, unknown_field
 from clusterproof.wording import series
@@ -64,8 +65,8 @@ class SchemaWalk:
             return {name: self.checked(each, schema.values, (*steps, name)) for name, each in value.items()}
         if schema.fields:
             return self._struct({name: each for name, each in value.items() if each is not None}, schema, steps)
-        if value and value not in schema.rules.get("enum", [value]):
-            self.problems.append(self._unknown_value(value, schema.rules["enum"], steps))
+        if value and "enum" in schema.rules and value not in (choices := allowed_values(self.root, steps)):
+            self.problems.append(self._unknown_value(value, choices, steps))
         return value
 
     def _is_skipped(self, value: Json, schema: Schema, steps: Steps) -> bool:
@@ -89,16 +90,18 @@ class SchemaWalk:
         for name in schema.rules.get("needs", ()):
             if given.get(name, "") in ("", []):
                 says = "is empty" if name in given else "is missing"
-                if choices := schema.fields[name].rules.get("enum"):
+                if choices := allowed_values(self.root, (*steps, name)):
                     says += f"; write {series(choices, 'or')}"
                 self.problems.append(Problem((*steps, name), says))
         known = (name for name in given if name in schema.fields and (name != "status" or "spec" not in schema.fields))
         return {name: self.checked(given[name], schema.fields[name], (*steps, name)) for name in known}
 
     def _unknown_value(self, value: str, known: list[str], steps: Steps) -> Problem:
+        advice = f"write {series(known, 'or')}"
+        if value in (listed := self.root.at(steps).rules["enum"]) or misspelt(value, listed) not in ("", *known):
+            return Problem(steps, f"has a value that the API server refuses here; {advice}")
         if meant := misspelt(value, known):
             return Problem(steps, f"has an unknown value; did you mean {meant}?")
-        advice = f"write {series(known, 'or')}"
         for name, other in self.root.at(steps[:-1]).fields.items():
             if value in other.rules.get("enum", ()):
                 return Problem(steps, f"has a value that belongs at {path_of((*steps[:-1], name))}; {advice}")

@@ -1,0 +1,32 @@
+"""The values of an enumeration that the API server accepts in a new object.
+
+The schema lists all constants of a Go type, also where the validation allows only some of them.
+Source: pkg/apis/{admissionregistration,batch,core,storage}/validation/validation.go
+"""
+
+from __future__ import annotations
+
+from clusterproof.models.kubernetes.api.rest.schemas import Schema
+from clusterproof.models.kubernetes.manifests.validation.problem import Steps
+
+_REFUSED = {
+    ".webhooks.sideEffects": ("Some", "Unknown"),
+    ".StorageClass.reclaimPolicy": ("Recycle",),
+    ".matchFields.operator": ("DoesNotExist", "Exists", "Gt", "Lt"),
+    ".inlineVolumeSpec.persistentVolumeReclaimPolicy": ("Delete", "Recycle"),
+    ".inlineVolumeSpec.volumeMode": ("Block",),
+    ".Job.spec.template.spec.restartPolicy": ("Always",),
+    ".jobTemplate.spec.template.spec.restartPolicy": ("Always",),
+    **{
+        f".{kind}.spec.template.spec.restartPolicy": ("Never", "OnFailure")
+        for kind in ("DaemonSet", "Deployment", "ReplicaSet", "ReplicationController", "StatefulSet")
+    },
+}
+"""By the end of a path that begins with the kind, and has no indexes."""
+
+
+def allowed_values(root: Schema, steps: Steps) -> list[str]:
+    """What a field of an object may have, except the empty string; nothing if the field is no enumeration."""
+    path = ".".join((root.name, *(each for each in steps if isinstance(each, str))))
+    refused = next((values for end, values in _REFUSED.items() if path.endswith(end)), ())
+    return [each for each in root.at(steps).rules.get("enum", ()) if each and each not in refused]
