@@ -33,8 +33,10 @@ class Prober:
         """Probe a field and all below it. ask: sends an object that has a value in this field."""
         if "items" in field:
             self.probe(field["items"], lambda value: ask([value]))
-        elif (own := self._type(field)).get("properties") and (self.with_pods or field.get("ref") != "core.v1.PodSpec"):
-            base, needs = self._sample(field), {*self._required(field, ask), *self._also_needed(field, ask)}
+        elif (own := self.type_of(field)).get("properties") and (
+            self.with_pods or field.get("ref") != "core.v1.PodSpec"
+        ):
+            base, needs = self.sample(field), {*self._required(field, ask), *self._also_needed(field, ask)}
             # All uses of a type must agree, except those that are forbidden, as a probe is in an init container.
             if needs or all(why != "FieldValueForbidden" for _, why, _ in ask(base)):
                 field["needs"] = sorted(needs.intersection(field.get("needs", needs)))
@@ -42,20 +44,22 @@ class Prober:
                 inner = own["properties"][name]
                 self.probe(inner, lambda value, name=name: ask(base | {name: value}))
 
-    def _type(self, field: Json) -> Json:
+    def type_of(self, field: Json) -> Json:
+        """Return the type that a field refers to, or else the field."""
         return self.types[field["ref"]] if "ref" in field else field
 
-    def _sample(self, field: Json) -> Json:
-        own = self._type(field)
+    def sample(self, field: Json) -> Json:
+        """Return the smallest value of a field."""
+        own = self.type_of(field)
         if "items" in own:
-            return [self._sample(own["items"])]
+            return [self.sample(own["items"])]
         if "properties" in own:
-            return {name: self._sample(own["properties"][name]) for name in own.get("required", ())}
+            return {name: self.sample(own["properties"][name]) for name in own.get("required", ())}
         return own["enum"][-1] if "enum" in own else SAMPLES.get(own.get("format"), SAMPLES.get(own.get("type"), 1))
 
     def _required(self, field: Json, ask: Ask) -> Iterator[str]:
         """Yield the required fields whose absence brings a new cause, whatever stands beside them."""
-        for name, value in self._sample(field).items():
+        for name, value in self.sample(field).items():
             new = (ask(each) - ask(each | {name: value}) for each in self._without(field, name))
             if value == {}:  # an empty mapping may have the same cause as none
                 new = ({at for at, _, _ in ask(each) if at.endswith(f".{name}")} for each in self._without(field, name))
@@ -64,16 +68,16 @@ class Prober:
 
     def _also_needed(self, field: Json, ask: Ask) -> Iterator[str]:
         """Yield the optional strings that the server calls required, whatever stands beside them."""
-        for name, inner in self._type(field)["properties"].items():
+        for name, inner in self.type_of(field)["properties"].items():
             if inner.get("type") == "string" and field.get("ref") not in CONDITIONAL:
-                new = (ask(each) - ask(each | {name: self._sample(inner)}) for each in self._without(field, name))
+                new = (ask(each) - ask(each | {name: self.sample(inner)}) for each in self._without(field, name))
                 if all(any(at.endswith(name) and why == "FieldValueRequired" for at, why, _ in each) for each in new):
                     yield name
 
     def _without(self, field: Json, name: str) -> Iterator[Json]:
         """Yield values that lack a field: the smallest, and one for each other field and each of its known values."""
-        base = {key: value for key, value in self._sample(field).items() if key != name}
+        base = {key: value for key, value in self.sample(field).items() if key != name}
         yield base
-        for other, inner in self._type(field)["properties"].items():
+        for other, inner in self.type_of(field)["properties"].items():
             if other not in (name, "status"):
-                yield from (base | {other: each} for each in inner.get("enum") or [self._sample(inner)])
+                yield from (base | {other: each} for each in inner.get("enum") or [self.sample(inner)])

@@ -31,7 +31,9 @@ def _backend(fields: str) -> Object:
 
 
 _ROLE = thing("Role", "web", RBAC)
+_CLASS = thing("StorageClass", "disks", "storage.k8s.io/v1", provisioner="ebs.csi.aws.com")
 _BACKEND = _backend("service: {name: web, port: {number: 80}}")
+_VOLUME = "capacity: {storage: 1Gi}, accessModes: [ReadWriteOnce], hostPath: {path: /data}"
 _PROFILE = _security("seccompProfile: {type: RuntimeDefault}")
 
 PAIRS: dict[str, tuple[str, Object, Object]] = {
@@ -52,6 +54,8 @@ PAIRS: dict[str, tuple[str, Object, Object]] = {
         _security("supplementalGroupsPolicy: OnRootMismatch"),
         _security("fsGroupChangePolicy: OnRootMismatch"),
     ),
+    "a value of an earlier API": (INVALID, webhook(sideEffects="Unknown"), webhook(sideEffects="NoneOnDryRun")),
+    "a value of another kind": (INVALID, _CLASS | {"reclaimPolicy": "Recycle"}, _CLASS | {"reclaimPolicy": "Retain"}),
     "another value": ("warns invalid-field", _security("seccompProfile: {type: Learned}"), _PROFILE),
     "a misspelt field": (UNKNOWN, _security("fsgroup: 1"), _security("fsGroup: 1")),
     "a misplaced field": (UNKNOWN, _pod("fsGroup: 1"), _security("fsGroup: 1")),
@@ -71,5 +75,6 @@ TOLERATED = (
     workload(kind="StatefulSet"),
     thing("Secret", "tls", type="kubernetes.io/tls", stringData={"tls.crt": "", "tls.key": ""}),
     claim("data", dataSource={}),
+    thing("PersistentVolume", "data", spec=flow(_VOLUME + ", persistentVolumeReclaimPolicy: Recycle")),
     thing("IPAddress", "2001:db8::1", "networking.k8s.io/v1", spec=flow("parentRef: {resource: services, name: a}")),
 )

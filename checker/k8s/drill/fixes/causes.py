@@ -48,10 +48,8 @@ def blaming_settings(fix: ProposedFix, request: Request) -> ProposedFix:
     key = next(filter(None, (hiding_parameter(request, patch) for patch in fix.patches)), "")
     if not key:
         return fix
-    cause, what_to_do = (
-        f"the setting {key}={request.settings[key]}",
-        f"{fix.what_to_do} {overriding(request, fix.patches)}",
-    )
+    cause = f"the setting {key}={request.settings[key]}"
+    what_to_do = f"{fix.what_to_do} {overriding(request, fix.patches)}"
     return attrs.evolve(fix, cause=cause, what_to_do=what_to_do, is_overridden=True)
 
 

@@ -10,7 +10,7 @@ from clusterproof.models.kubernetes import api
 from clusterproof.models.kubernetes.api.admission import ResourceQuota, WebhookConfiguration
 from clusterproof.models.kubernetes.api.operators import Maker
 from clusterproof.models.kubernetes.api.written import WrittenObject
-from clusterproof.models.kubernetes.setup.workloads import Workload
+from clusterproof.models.kubernetes.setup.workloads import Workload, template_of
 
 
 class Twice(Enum):
@@ -117,6 +117,19 @@ class Target:
     def has_data(self) -> bool:
         """Whether its pods seem to keep data."""
         return isinstance(self.workload, api.StatefulSet) or self.twice.answer is Twice.HAS_DATA
+
+    @property
+    def volume_on_its_node(self) -> str:
+        """The kind of its volume that does not follow a pod to another node; empty if it has none."""
+        spec = template_of(self.written).spec
+        return "emptyDir volume" if spec.has_empty_dir else "hostPath volume" if spec.has_host_path else ""
+
+    @property
+    def data_on_its_node(self) -> str:
+        """The same if that volume seems to hold the data of a data store, and not only temporary files."""
+        has_templates = isinstance(self.written, api.StatefulSet) and self.written.volume_claim_templates
+        has_claims = has_templates or template_of(self.written).spec.claims
+        return self.volume_on_its_node if self.has_data and not has_claims else ""
 
 
 Targets = Callable[[str], Target | None]

@@ -11,6 +11,7 @@ import attrs
 from clusterproof.data_classes import frozen
 from clusterproof.models.kubernetes.api import DaemonSet, LabelSelector, PodSpec
 from clusterproof.models.kubernetes.api.selectors import matches
+from clusterproof.models.kubernetes.api.topology import HOSTNAME
 from clusterproof.models.kubernetes.components import node_objects, scheduler
 from clusterproof.models.kubernetes.decisions.scheduler import FILTERS, explain, find_nodes_that_fit, fit_error
 from clusterproof.models.kubernetes.decisions.scheduling.inter_pod_affinity import (
@@ -247,7 +248,7 @@ class _Rules:
             return [advice(patch, adds_nodes=adds_nodes)]
         names = {
             "field": f"{self.workload.pod_spec}.{_rule_for_nodes(spec) if field.startswith('nodeSelector') else field}",
-            "labels": ",".join(f"{key}={value}" for key, value in spec.node_selector.items()) or "the needed labels",
+            "or_label": _or_label(spec),
             "toleration": _toleration(self.pod, self.nodes),
             "softly": "Remove minDomains and set" if _has_minimum(spec) else "Set",
         }
@@ -285,6 +286,14 @@ def _rule_for_nodes(spec: PodSpec) -> str:
     """The fields that say which nodes a pod may have."""
     fields = {"nodeSelector": spec.node_selector, "affinity.nodeAffinity": spec.required_node_affinity}
     return " and ".join(name for name, value in fields.items() if value)
+
+
+def _or_label(spec: PodSpec) -> str:
+    """The clause that offers to label a node. A second node with the same hostname would attract its local volumes."""
+    if HOSTNAME in spec.node_selector:
+        return ""
+    labels = ",".join(f"{key}={value}" for key, value in spec.node_selector.items())
+    return f", or label a node with {labels or 'the needed labels'}"
 
 
 def _has_minimum(spec: PodSpec) -> bool:

@@ -75,7 +75,7 @@ def test_a_job_of_another_controller_is_noted(load):
 @pytest.mark.parametrize(
     ("spec", "pod", "message"),
     [
-        ("", "hostNetwork: false", "restartPolicy: is Always; write OnFailure or Never"),
+        ("", "hostNetwork: false", 'restartPolicy: is "Always"; write OnFailure or Never'),
         ("completionMode: Indexed, parallelism: 2", "", "completions: is missing, and completionMode: Indexed needs"),
         ("backoffLimitPerIndex: 1", "", "backoffLimitPerIndex: needs completionMode: Indexed"),
         (f"{INDEXED}, maxFailedIndexes: 1", "", "maxFailedIndexes: needs backoffLimitPerIndex"),

@@ -141,7 +141,7 @@ ANYWAY = "{maxSkew: 1, whenUnsatisfiable: ScheduleAnyway, topologyKey: a, minDom
 @pytest.mark.parametrize(
     ("lines", "message"),
     [
-        ("restartPolicy: Never", "restartPolicy: is Never; write Always"),
+        ("restartPolicy: Never", 'restartPolicy: is "Never"; write Always'),
         ("hostNetwork: yes please", "hostNetwork: must be true or false"),
         (
             "hostNetwork: true\ninitContainers: [{name: i, image: i, ports: [{containerPort: 1, hostPort: 2}]}]",
