@@ -18,6 +18,8 @@ from support.kubernetes.builder import (
 )
 from support.kubernetes.tight_clusters import not_ready, running, workers
 
+from clusterproof.models.kubernetes.manifests.patches import merged
+
 pytestmark = [pytest.mark.slow, pytest.mark.usefixtures("in_empty_folder")]
 
 WEB = workload(replicas=2)
@@ -59,11 +61,21 @@ def test_what_users_read(name, snapshot):
 @pytest.mark.parametrize(("others", "rows"), [(7, 8), (8, 1)])
 def test_one_flaw_fits_a_screen(others, rows):
     """With up to eight workloads the table is whole, and beyond that it has the failing row."""
-    ran = run_on("check --event=all --try-fixes=on", *BROKER, *many(others))
+    broker, *around = BROKER
+    with_one_step = merged(broker, {"spec": {"strategy": {"rollingUpdate": {"maxSurge": 1}}}})
+
+    ran = run_on("check --event=all --try-fixes=on", with_one_step, *around, *many(others))
 
     assert ran.diagnostics == [("error", "multi-attach")]
     assert len(re.findall(r"(?m)^  Deployment/", ran.out)) == rows
     assert len(ran.out.splitlines()) <= 30
+
+
+def test_a_fix_in_two_steps_is_on_the_screen():
+    """The second diff may push passing rows off the screen, but neither the error nor its row."""
+    ran = run_on("check --event=all --try-fixes=on", *BROKER, *many(7))
+
+    assert any(line.startswith("  Deployment/broker") for line in ran.out.splitlines()[:30])
 
 
 def with_mistakes(number):

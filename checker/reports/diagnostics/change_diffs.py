@@ -43,12 +43,8 @@ def snippet_of(diff: Diff) -> Snippet:
 
 
 def diff_lines(diffs: Sequence[Diff]) -> Iterator[str]:
-    """Each diff below its heading and its place."""
+    """Each diff below its place."""
     for diff in diffs:
-        if diff.heading:
-            yield diff.heading
-        if diff.is_of_values:
-            yield f"--> {diff.place} (values of the chart)"
-        else:
-            yield f"--> {diff.place or 'a new object'}"
+        place = f"{diff.place} (values of the chart)" if diff.is_of_values else diff.place or "a new object"
+        yield f"--> {diff.with_step(place)}"
         yield from diff.text_lines(width=3)

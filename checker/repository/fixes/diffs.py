@@ -25,8 +25,8 @@ from clusterproof.models.kubernetes.manifests.resources import value_of
 from clusterproof.models.kubernetes.manifests.secret_values import SecretValues
 from clusterproof.models.kubernetes.manifests.yaml_writing import INDENT, MAX_FLOW_WIDTH, flow_text, short_lines
 
-FIRST_STEP = "Step 1 of 2: Apply this change first. It only prepares the fix."
-SECOND_STEP = "Step 2 of 2: After step 1 is in the cluster, apply this change."
+FIRST_STEP = "step 1 of 2, which only prepares the fix"
+SECOND_STEP = "step 2 of 2, after you have applied step 1"
 
 
 def diffs_of(fix: Fix, written: Sequence[WrittenObject], secret_values: Collection[str]) -> tuple[Diff, ...]:
@@ -47,8 +47,8 @@ def _two_steps(fix: Fix, first_patch: Yaml, old: WrittenObject, writer: _Writer)
     if not is_of_values:
         before, after = value_of(between.node)["spec"], fix.patches[0]["spec"]
     lines = tuple(attrs.evolve(line, number=None) for line in writer.fields(node_of(before), merged(before, after)))
-    second = Diff(place=first.place, lines=lines, is_of_values=is_of_values, heading=SECOND_STEP)
-    return attrs.evolve(first, heading=FIRST_STEP), second
+    second = Diff(place=first.place, lines=lines, is_of_values=is_of_values, step=SECOND_STEP)
+    return attrs.evolve(first, step=FIRST_STEP), second
 
 
 def _edits(fix: Fix, written: Sequence[WrittenObject], writer: _Writer) -> tuple[Diff, ...]:

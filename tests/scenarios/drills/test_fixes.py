@@ -455,6 +455,9 @@ def test_pods_that_only_scores_keep_apart(cpu: float, is_cautioned: bool) -> Non
     assert ("may push all pods of web onto one node" in found.said) == is_cautioned
 
 
+_IN_ITS_NAMESPACE = {"namespace": "hook", "name": "hook", "port": 80}
+
+
 @pytest.mark.slow
 @needs_kustomize
 @pytest.mark.parametrize(
@@ -462,7 +465,7 @@ def test_pods_that_only_scores_keep_apart(cpu: float, is_cautioned: bool) -> Non
     [
         ("worker-reboot", [postgres(1)]),
         ("worker-reboot", [app("db", kind="StatefulSet"), app("web", marks=said(needs="db", may_run_twice="true"))]),
-        ("", [app("hook", replicas=2), webhook("hook")]),
+        ("", [app("hook", replicas=2, namespace="hook"), webhook(clientConfig={"service": _IN_ITS_NAMESPACE})]),
     ],
     ids=["of an operator", "with a needed Service that stays down", "for an event that then has no column"],
 )

@@ -209,7 +209,7 @@ def test_a_rule_may_select_by_a_label_that_the_controller_adds() -> None:
 
 def test_a_time_that_needs_several_fixes_says_so() -> None:
     """The early eviction alone would leave the initial delay of the probe."""
-    slow = {"readinessProbe": {"tcpSocket": {"port": 80}, "initialDelaySeconds": 60}}
+    slow = {"readinessProbe": {"httpGet": {"port": 80}, "initialDelaySeconds": 60}}
     said = drill("container-crash worker-lost", app("web", slow), options="-v").said
 
     assert "tried after the safe fixes before it web: Add tolerations that evict" in said

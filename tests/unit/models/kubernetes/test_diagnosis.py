@@ -87,7 +87,7 @@ def test_two_budgets_for_a_pod_are_named() -> None:
 
     (happened,), (change,) = found.happened, found.change
     assert "PodDisruptionBudget/web and PodDisruptionBudget/second select pod web-a" in happened
-    assert "PodDisruptionBudget/second: Delete this budget" in change
+    assert "PodDisruptionBudget/second: Delete PodDisruptionBudget/second" in change
 
 
 @pytest.mark.slow
