@@ -7,10 +7,10 @@ from typing import Any
 
 import attrs
 
-from clusterproof.checker.k8s.cluster.scope.parameters import overriding
 from clusterproof.checker.reports.diagnostics.change_diffs import objects_and_secrets
 from clusterproof.checker.reports.diagnostics.findings import findings
 from clusterproof.checker.repository.fixes.edits import edits_json
+from clusterproof.checker.request.hidden_fields import overriding
 from clusterproof.checker.request.request import Request
 from clusterproof.checker.results.result import CheckResult, PropertyKey, PropertyResult
 from clusterproof.checker.results.trace import Trace

@@ -6,13 +6,13 @@
 from __future__ import annotations
 
 import re
-from collections.abc import Iterable, Mapping
 from typing import Any
 
 import attrs
 
 from clusterproof.checker.request.errors import UsageError, unknown
-from clusterproof.checker.request.object_names import KINDS, name_among
+from clusterproof.checker.request.hidden_fields import parts_of_key
+from clusterproof.checker.request.object_names import name_among
 from clusterproof.checker.request.request import Request, is_number
 from clusterproof.checker.request.startup import startup_seconds
 from clusterproof.models.kubernetes.api import Manifests, NodeSpec, Topology
@@ -52,34 +52,9 @@ def with_parameters(applied: list[Manifests], request: Request) -> list[Manifest
     return applied
 
 
-def hiding_parameter(request: Request, patch: Mapping[str, Any]) -> str:
-    """The setting that overrides a field of a patch, such as deployment/web.replicas; empty if there is none."""
-    spec = patch.get("spec", {})
-    strategy = spec.get("strategy") or spec.get("updateStrategy") or {}
-    fields = {*spec, *(strategy.get("rollingUpdate") or ())}
-    for key in request.settings:
-        kind, name, field = _parts(key)
-        if (kind, name.rpartition("/")[2]) == (patch["kind"].lower(), patch["metadata"]["name"]) and field in fields:
-            return key
-    return ""
-
-
-def overriding(request: Request, patches: Iterable[Mapping[str, Any]]) -> str:
-    """The sentence that a report has instead of the edits of some patches, if a setting hides one; else empty."""
-    key = next(filter(None, (hiding_parameter(request, each) for each in patches)), "")
-    return key and f"The setting {key} overrides the manifest, so change or remove that setting."
-
-
-def _parts(key: str) -> tuple[str, str, str]:
-    """The kind, the name and the field in the key of a parameter."""
-    written, _, rest = key.partition("/")
-    name, _, field = rest.rpartition(".")
-    return KINDS.get(written.lower(), written).lower(), name, field
-
-
 def _with_parameter(applied: list[Manifests], request: Request, key: str, text: str) -> list[Manifests]:
     place = request.place_of_setting(key)
-    kind, name, field = _parts(key)
+    kind, name, field = parts_of_key(key)
     if kind not in PARAMETERS:
         raise unknown("kind with parameters", key.partition("/")[0], PARAMETERS, place)
     if field not in PARAMETERS[kind]:

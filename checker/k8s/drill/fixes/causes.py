@@ -7,11 +7,11 @@ import attrs
 
 from clusterproof.checker.k8s.cluster.facts.applications import Application
 from clusterproof.checker.k8s.cluster.nodes.workers import workers_of
-from clusterproof.checker.k8s.cluster.scope.parameters import hiding_parameter, overriding
 from clusterproof.checker.k8s.drill.model.causes import Harm
 from clusterproof.checker.k8s.drill.model.proposals import ProposedFix
 from clusterproof.checker.k8s.drill.plan.coverage import Coverage
 from clusterproof.checker.repository.fixes.documents import key_of
+from clusterproof.checker.request.hidden_fields import hiding_parameter, overriding
 from clusterproof.checker.request.request import Request
 from clusterproof.checker.results.codes import CODES
 from clusterproof.models.kubernetes.decisions.scheduling.node_affinity import required_node_affinity_matches
@@ -58,7 +58,8 @@ def with_true_count(harm: Harm, request: Request, coverage: Coverage) -> Harm:
     cause = harm.cause
     if "setting" not in CODES[cause.code].cases:
         return harm
-    patch = {"kind": cause.about.kind, "metadata": {"name": cause.about.name}, "spec": {"replicas": 1}}
+    metadata = {"name": cause.about.name, "namespace": cause.about.namespace}
+    patch = {"kind": cause.about.kind, "metadata": metadata, "spec": {"replicas": 1}}
     if key := hiding_parameter(request, patch):
         return attrs.evolve(harm, cause=attrs.evolve(cause, field="", case="setting", value=key))
     if cause.workload in coverage.open_counts:

@@ -5,7 +5,6 @@ from __future__ import annotations
 from collections.abc import Iterable, Iterator, Mapping, Sequence
 
 from clusterproof.checker.k8s.cluster.nodes.workers import workers_of
-from clusterproof.checker.k8s.cluster.scope.parameters import overriding
 from clusterproof.checker.k8s.drill.model.outcome import FOREVER
 from clusterproof.checker.k8s.overlaps.fixes import GATE, VERSION_WITH_GATE
 from clusterproof.checker.k8s.overlaps.pairs import EVENTS, SHOWN_AS, Pair, is_planned
@@ -15,6 +14,7 @@ from clusterproof.checker.k8s.overlaps.run import OverlapPlan, OverlapResult
 from clusterproof.checker.k8s.overlaps.sweep import Window, is_replicated
 from clusterproof.checker.reports.diagnostics.diagnostic import with_options
 from clusterproof.checker.repository.fixes.diffs import diffs_of
+from clusterproof.checker.request.hidden_fields import overriding
 from clusterproof.checker.results.diff import Diff
 from clusterproof.checker.results.verdict import Verdict
 from clusterproof.groups import grouped

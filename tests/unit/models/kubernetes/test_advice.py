@@ -93,7 +93,7 @@ ADVICE = {
     ),
     "a Pod without a Deployment": Advice(
         (pod(), service()),
-        "Replace this pod with a Deployment that has two replicas.",
+        "Replace this pod with a Deployment. Give it two replicas only if",
         (deployment(2), service()),
         CRASH,
     ),
@@ -118,8 +118,8 @@ ADVICE = {
     ),
     "a volume that the new pod cannot have": Advice(
         (claim(), deployment(strategy="{}", spec=USED, container=PROBE)),
-        "then use the strategy Recreate without rollingUpdate. The first step is needed because the API server may "
-        "reject a direct switch to Recreate. web will be down during each rollout, and will stay "
+        "then use the strategy Recreate without rollingUpdate. The API server may reject a direct switch, "
+        "and only Recreate waits for the old pod. web will be down during each rollout, and will stay "
         "down if a rollout fails. The patch is spec.strategy.rollingUpdate: {maxSurge: 0, maxUnavailable: 1} in the "
         "first step, and then spec.strategy: {type: Recreate, rollingUpdate: null}.",
         (claim(), deployment(strategy=RECREATE, spec=USED, container=PROBE)),
@@ -167,7 +167,7 @@ ADVICE = {
     ),
     "a port of the host": Advice(
         (deployment(2, container="ports: [{containerPort: 80, hostPort: 80}]"),),
-        "Add nodes, or remove spec.template.spec.containers[].ports[].hostPort.",
+        "Add nodes, or remove spec.template.spec.containers[].ports[].hostPort if",
         (deployment(2, container="ports: [{containerPort: 80}]"),),
         {"workers": 1},
     ),
@@ -189,7 +189,7 @@ ADVICE = {
     "a Deployment that stays paused": Advice((deployment(more="paused: true"),), "Remove spec.paused", (deployment(),)),
     "two budgets": Advice(
         (deployment(2, container=PROBE), disruption_budget(), disruption_budget().replace("name: web", "name: second")),
-        "Delete this budget, or change its selector so that it shares no pod with PodDisruptionBudget/web.",
+        "Delete PodDisruptionBudget/second. Keep PodDisruptionBudget/web,",
         (deployment(2, container=PROBE), disruption_budget()),
         DRAIN,
     ),
@@ -260,7 +260,7 @@ ADVICE = {
     ),
     "all pods on a lost worker": Advice(
         (deployment(2), service()),
-        f"Spread the pods over the nodes. The patch is spec.template.spec.{SPREAD}.",
+        ("Spread the pods over the nodes.", f"The patch is spec.template.spec.{SPREAD}."),
         (deployment(2, spec=SPREAD), service()),
         LOST,
     ),
