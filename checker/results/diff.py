@@ -34,12 +34,12 @@ class Diff:
     lines: tuple[DiffLine, ...]
     is_of_values: bool = False
     """Whether the lines are values of a chart, and not fields of an object."""
-    step: str = ""
-    """When to make the edit, if it is one of several steps."""
+    heading: str = ""
+    """When to make the edit, if it is one of several steps. Stored reports have this key."""
 
-    def with_step(self, place: str) -> str:
-        """The words for its place, followed by its step if it has one."""
-        return f"{place}: {self.step}" if self.step else place
+    def with_heading(self, place: str) -> str:
+        """The words for its place, followed by its heading if it has one."""
+        return f"{place}: {self.heading}" if self.heading else place
 
     def text_lines(self, width: int = 0) -> list[str]:
         """Each line with its number and mark. width: the least room for the numbers."""

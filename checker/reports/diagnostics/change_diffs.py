@@ -46,5 +46,5 @@ def diff_lines(diffs: Sequence[Diff]) -> Iterator[str]:
     """Each diff below its place."""
     for diff in diffs:
         place = f"{diff.place} (values of the chart)" if diff.is_of_values else diff.place or "a new object"
-        yield f"--> {diff.with_step(place)}"
+        yield f"--> {diff.with_heading(place)}"
         yield from diff.text_lines(width=3)

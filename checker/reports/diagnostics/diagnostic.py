@@ -129,7 +129,7 @@ def block_lines(
     if diagnostic.place and not diagnostic.diffs:
         lines.append(_arrow(diagnostic.place, terminal))
     for diff in diagnostic.diffs:
-        lines.append(_arrow(diff.with_step(_place_of(diff)), terminal))
+        lines.append(_arrow(diff.with_heading(_place_of(diff)), terminal))
         for line, text in zip(diff.lines, diff.text_lines(GUTTER), strict=True):
             lines.append(terminal.paint(printable(text), line.mark.value))
     lines += _rows(diagnostic, terminal, limit, label_width)

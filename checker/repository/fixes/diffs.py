@@ -47,8 +47,8 @@ def _two_steps(fix: Fix, first_patch: Yaml, old: WrittenObject, writer: _Writer)
     if not is_of_values:
         before, after = value_of(between.node)["spec"], fix.patches[0]["spec"]
     lines = tuple(attrs.evolve(line, number=None) for line in writer.fields(node_of(before), merged(before, after)))
-    second = Diff(place=first.place, lines=lines, is_of_values=is_of_values, step=SECOND_STEP)
-    return attrs.evolve(first, step=FIRST_STEP), second
+    second = Diff(place=first.place, lines=lines, is_of_values=is_of_values, heading=SECOND_STEP)
+    return attrs.evolve(first, heading=FIRST_STEP), second
 
 
 def _edits(fix: Fix, written: Sequence[WrittenObject], writer: _Writer) -> tuple[Diff, ...]:

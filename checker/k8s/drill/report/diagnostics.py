@@ -237,7 +237,7 @@ class Describer:
                 continue
             lines = [f"{Ref.named(fix.workload).name}: {fix.what_to_do}"]
             for diff in self._diffs([fix]):
-                lines += f"--> {diff.with_step(diff.place or 'a new object')}", *diff.text_lines()
+                lines += f"--> {diff.with_heading(diff.place or 'a new object')}", *diff.text_lines()
             outcomes = (f"{self._events[e.event].label}: {cell(e.after)}" for e in effects)
             lines += dict.fromkeys(outcomes)
             lines += [fix.caution] if fix.caution else []
