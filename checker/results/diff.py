@@ -35,7 +35,11 @@ class Diff:
     is_of_values: bool = False
     """Whether the lines are values of a chart, and not fields of an object."""
     heading: str = ""
-    """A sentence that says when to make the edit, if it is one of several steps."""
+    """When to make the edit, if it is one of several steps. Stored reports have this key."""
+
+    def with_heading(self, place: str) -> str:
+        """The words for its place, followed by its heading if it has one."""
+        return f"{place}: {self.heading}" if self.heading else place
 
     def text_lines(self, width: int = 0) -> list[str]:
         """Each line with its number and mark. width: the least room for the numbers."""
