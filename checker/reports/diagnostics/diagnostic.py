@@ -21,6 +21,8 @@ GUTTER = 5
 """The room for the number of a line."""
 INDENT = GUTTER + 3
 LABEL_WIDTH = 18
+_ADVICE = (FIX, "help", "caution", "drawback")
+"""The rows that are never cut, because advice ends with its warning."""
 
 
 class Level(Enum):
@@ -230,7 +232,7 @@ def _rows(diagnostic: Diagnostic, terminal: Terminal, limit: int | None, label_w
             lines += (terminal.paint(line, "+") for line in wrapped(fixed, room, limit))
         yield from row(each.event, lines)
     for label, text in diagnostic.details:
-        yield from row(label, wrapped(text, room, None if label == FIX else limit))  # a fix ends with its caution
+        yield from row(label, wrapped(text, room, None if label in _ADVICE else limit))
 
 
 def _names_within(names: tuple[str, ...], letters: int) -> str:

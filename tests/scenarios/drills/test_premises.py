@@ -46,7 +46,7 @@ def test_a_volume_of_an_unknown_class_is_only_assumed_to_be_a_disk() -> None:
     stuck, lost = drill_cells("rollout", *objects), drill_cells("worker-lost", *objects)
 
     assert ("question[disk-kind]" in stuck.said, "[multi-attach]" in stuck.said) == (True, False)
-    assert "until you delete the Node (assuming a network disk)" in lost.said
+    assert "until you power off and delete the Node (assuming a network disk)" in lost.said
 
 
 @pytest.mark.parametrize(
@@ -74,7 +74,7 @@ def test_a_persistent_volume_needs_no_assumption() -> None:
     objects = app("web", pod=mounts("data")), claim("data", accessModes=ONE_NODE, storageClassName="ebs"), volume
     found = drill_cells("worker-lost", *objects)
 
-    assert "until you delete the Node" in found.said
+    assert "until you power off and delete the Node" in found.said
     assert "network disk" not in found.said
 
 

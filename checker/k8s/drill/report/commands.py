@@ -24,6 +24,6 @@ def commands_for(row: ServiceResult, failing: Collection[str], only_nodes: Colle
     if "upgrade" in failing:
         named = f"for node in {' '.join(map(quote, sorted(only_nodes)))}; do"
         yield from (named,) if only_nodes else (f"{WORKERS} |", "while read -r node; do")
-        yield f"  {KUBECTL} drain $node --ignore-daemonsets --delete-emptydir-data || break"
+        yield f"  {KUBECTL} drain $node --ignore-daemonsets --delete-emptydir-data || break  # erases emptyDirs"
         yield f"  {KUBECTL} uncordon $node"
         yield "done"

@@ -199,7 +199,7 @@ class Describer:
         elif cause.code == "no-standby" and single:
             reason = single.reason
             if single.is_guess:
-                reason = f"a guess, because {reason} (--twice {self.subject(cause)} tries it)"
+                reason = f"a guess, because {reason} (--twice {self.subject(cause)}, if two pods may share its data)"
             yield "not scaled up", reason
 
     def _conditions(self, fix: ProposedFix) -> Iterator[Detail]:

@@ -2,7 +2,7 @@
 
 from clusterproof.checker.k8s.drill.model.outcome import BLIP_SECONDS, FOREVER, HOUR, Grade, Outcome
 from clusterproof.checker.k8s.drill.outcomes.facts import UNNOTICED_SECONDS
-from clusterproof.checker.k8s.drill.report.story import assuming, reason_text
+from clusterproof.checker.k8s.drill.report.story import assuming, remedy_text
 from clusterproof.checker.k8s.drill.report.words import how_often
 from clusterproof.wording import duration
 
@@ -35,7 +35,7 @@ def effect_text(outcome: Outcome, *, is_exact: bool, takes_requests: bool = True
 def _length(outcome: Outcome, *, is_exact: bool) -> str:
     seconds = outcome.seconds
     if seconds == FOREVER:
-        return f"until you {reason_text(outcome.remedy) or 'act'}{assuming(outcome.remedy)}"
+        return f"until you {remedy_text(outcome.remedy) or 'act'}{assuming(outcome.remedy)}"
     if seconds >= HOUR:  # a provider's repair, which may come sooner
         return f"for up to {duration(seconds)}"
     if is_exact:

@@ -36,12 +36,18 @@ def _clause_text(clause: Clause) -> str:
 
 
 def reason_text(reason: Reason | None) -> str:
-    """The words for a reason; empty for None. A remedy follows "until you"."""
+    """The words for a reason; empty for None."""
     if reason is None:
         return ""
     if reason.quoted.happened:
         return f"{reason.kind.value}: " * (reason.kind in _BEFORE_A_QUOTE) + reason.quoted.happened[0]
     return _filled(reason.kind.value, reason)
+
+
+def remedy_text(remedy: Reason | None) -> str:
+    """The words that follow "until you". A node that is only cut off still runs its pods, beside their successors."""
+    text = reason_text(remedy)
+    return f"power off and {text}" if remedy and remedy.kind is Why.DELETE_NODE else text
 
 
 def assuming(*reasons: Reason | None) -> str:

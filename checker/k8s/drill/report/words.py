@@ -6,7 +6,7 @@ from math import inf
 
 from clusterproof.checker.k8s.drill.model.outcome import Grade, Likelihood, Outcome
 from clusterproof.checker.k8s.drill.model.story import Premise
-from clusterproof.checker.k8s.drill.report.story import assuming, reason_text
+from clusterproof.checker.k8s.drill.report.story import assuming, reason_text, remedy_text
 from clusterproof.checker.k8s.events.catalogue import Event, Kind
 from clusterproof.checker.render.escape import printable
 from clusterproof.models.kubernetes.api.refs import ADDRESS, Ref
@@ -35,7 +35,7 @@ def how_long(outcomes: Sequence[Outcome]) -> tuple[str, str]:
     """How long the outages last that end by themselves, and what ends the others. Each is empty if there are none."""
     ending = [each.seconds for each in outcomes if each.grade is Grade.DOWN]
     endless = [each.remedy for each in outcomes if each.grade is Grade.NEVER]
-    remedies = set(map(reason_text, endless))
+    remedies = set(map(remedy_text, endless))
     return (
         f" for {'up to ' * (len(outcomes) > 1)}{duration(max(ending))}" if ending else "",
         f" until you {remedies.pop() if len(remedies) == 1 else 'act'}{assuming(*endless)}" if remedies else "",
@@ -55,7 +55,7 @@ def outage_text(who: str, event: Event, outcome: Outcome) -> str:
         seconds, until = how_long([outcome])
         return f"{who} is down{seconds} {when}{until and ','}{until}"
     if outcome.remedy is not None:
-        return f"{who} lacks a pod {when}, until you {reason_text(outcome.remedy)}{assuming(outcome.remedy)}"
+        return f"{who} lacks a pod {when}, until you {remedy_text(outcome.remedy)}{assuming(outcome.remedy)}"
     if outcome.stays_degraded:
         return f"{who} keeps failing some requests {when}"
     return f"{who} fails some requests for {duration(outcome.partly_seconds)} {when}"

@@ -22,8 +22,10 @@ def raise_quota(target: Target) -> Fix | None:
     """Raise the quotas to hold every pod and one more.
 
     A workload with several pods that all fit gets no fix, because its rollout can stop one of them first.
+    Neither does a single data store, because only the quota keeps a second pod from its files.
     """
-    patches = raised_quotas(target) if target.refused_pods > 0 or replicas_of(target.workload) == 1 else []
+    is_for_a_surge = replicas_of(target.workload) == 1 and not target.shares_its_data
+    patches = raised_quotas(target) if target.refused_pods > 0 or is_for_a_surge else []
     if not patches:
         return None
     more = "the pods that it refuses, and one more pod" if target.refused_pods > 0 else "one more pod"

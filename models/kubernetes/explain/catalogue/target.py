@@ -120,16 +120,25 @@ class Target:
 
     @property
     def volume_on_its_node(self) -> str:
-        """The kind of its volume that does not follow a pod to another node; empty if it has none."""
+        """The kinds of its volumes that do not follow a pod to another node; empty if it has none."""
         spec = template_of(self.written).spec
+        if spec.has_empty_dir and spec.has_host_path:
+            return "hostPath and emptyDir volumes"
         return "emptyDir volume" if spec.has_empty_dir else "hostPath volume" if spec.has_host_path else ""
 
     @property
     def data_on_its_node(self) -> str:
-        """The same if that volume seems to hold the data of a data store, and not only temporary files."""
+        """The same if they may hold the data of a data store. Beside a claim, an emptyDir has only temporary files."""
+        spec = template_of(self.written).spec
         has_templates = isinstance(self.written, api.StatefulSet) and self.written.volume_claim_templates
-        has_claims = has_templates or template_of(self.written).spec.claims
-        return self.volume_on_its_node if self.has_data and not has_claims else ""
+        is_temporary = (has_templates or spec.claims) and not spec.has_host_path
+        return self.volume_on_its_node if self.has_data and not is_temporary else ""
+
+    @property
+    def shares_its_data(self) -> bool:
+        """Whether it seems to be a data store of which an old and a new pod would open the same files."""
+        spec = template_of(self.written).spec
+        return self.has_data and isinstance(self.written, api.Deployment) and bool(spec.claims or spec.has_host_path)
 
 
 Targets = Callable[[str], Target | None]

@@ -48,7 +48,7 @@ def _with_the_same_storage(c: Cluster, target: Target | None, p: PodId) -> Itera
     siblings = [q for q, each in c.pods.items() if each.owner == pod.owner]
     is_crowded = any(c.pods[q].node == home for q in siblings)
     if target and is_crowded and _can_keep_apart(c, target, siblings, allowed) and (fix := keep_apart(target)):
-        yield advice(fix.saying(fix.what_to_do, _NOT_YET_TOGETHER))
+        yield advice(fix.saying(fix.what_to_do, _NOT_YET_TOGETHER, fix.price))
     zones = grouped((c.scope.nodes[n].labels.get(ZONE), n) for n in allowed)
     lone = {nodes[0]: zone for zone, nodes in zones.items() if zone and len(nodes) == 1}
     if home in lone and not _is_tied_to_its_node(c, p):  # the drain of each such node has the same flaw and advice

@@ -55,7 +55,7 @@ ADD_WORKER = "Add a worker node."
 ADD_NODES = SuggestedChange("Alternatively, add nodes.", adds_nodes=True)
 _BY_REASON = {
     LABEL_MISSING: "Label the nodes with the topologyKey of {field}.",
-    IN_USE: f"Make sure that only one pod at a time uses the volume. In a Deployment, {TO_RECREATE}.",
+    IN_USE: f"Make sure that only one pod at a time uses the volume. In a Deployment with one replica, {TO_RECREATE}.",
     NO_VOLUME: "Add a matching PersistentVolume, or use a StorageClass that provisions such volumes.",
 }
 """The advice for each reason that a filter gives."""
