@@ -58,6 +58,7 @@ class Why(Enum):
     PENDING = "a new pod stays Pending"
     PENDING_WITHOUT_NODE = "if you delete the Node, a new pod stays Pending"
     POD_REFUSED = "the API server refuses a new pod"
+    KEPT_BY_WEBHOOK = "a webhook keeps a pod on the lost node"
     LOCKED_OUT = "a new pod waits for a lock"
     NOT_MOUNTED = "a new pod never starts"
     FAILING_NOW = "pods of {0} are not ready, and nothing shows that new ones would be"

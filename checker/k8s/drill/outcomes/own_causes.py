@@ -100,6 +100,8 @@ class Suspect:
                 return self._cause("dependency-cycle", case="lock")
             case Why.POD_REFUSED:
                 return self._cause("pod-refused")
+            case Why.KEPT_BY_WEBHOOK:
+                return self._cause("webhook-blocks-eviction")
             case Why.FAILING_NOW:
                 return self._cause("unhealthy-pods")
             case Why.NO_NODE:
@@ -120,10 +122,10 @@ class Suspect:
         """The cause that keeps an outage from ending."""
         if remedy is None:
             return None
-        if remedy.kind is Why.DELETE_WEBHOOK:
-            return self._cause("pod-refused")
         if remedy.obstacle and (found := self._of_obstacle(remedy.obstacle, event)):
             return found
+        if remedy.kind is Why.DELETE_WEBHOOK:
+            return self._cause("pod-refused")
         is_deployment = isinstance(self._workload, api.Deployment)
         if event.kind in NODE_FAULTS and is_deployment and tolerates_lost_node(self._spec):
             return self._cause("never-evicted", f"{self._pod}.tolerations")

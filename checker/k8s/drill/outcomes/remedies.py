@@ -128,7 +128,7 @@ def _tried(world: World, event: Event, script: Script, goals: Sequence[_Goal]) -
                 act(world)
             for goal in left:
                 if not (names := failing(goal)):
-                    found[goal] = Reason(kind, obstacle=obstacles[goal] if kind in _RETURNS else None)
+                    found[goal] = Reason(kind, obstacle=_worth_naming(obstacles[goal], kind))
                 elif kind is Why.DELETE_NODE and (pending := why_unscheduled(world.part(names))):
                     # Only now does a StatefulSet create the pod that stays Pending.
                     obstacles[goal] = attrs.evolve(pending, kind=Why.PENDING_WITHOUT_NODE)
@@ -137,6 +137,11 @@ def _tried(world: World, event: Event, script: Script, goals: Sequence[_Goal]) -
 
 
 _RETURNS = Why.RETURN_WORKER, Why.RETURN_WORKERS
+
+
+def _worth_naming(obstacle: Reason | None, remedy: Why) -> Reason | None:
+    """Other remedies than the return of a node imply their obstacle. But none says that a webhook has kept a pod."""
+    return obstacle if obstacle and (remedy in _RETURNS or obstacle.kind is Why.KEPT_BY_WEBHOOK) else None
 
 
 def _remedies(event: Event, script: Script, c: Cluster) -> list[tuple[Why, Sequence[Act]]]:

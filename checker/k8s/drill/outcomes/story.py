@@ -24,6 +24,8 @@ LONG_SECONDS = 60
 
 _NOTICED, _EVICTED, _PREEMPTED = "node-lifecycle.mark_unreachable", "kubectl.evict", "scheduler.preempt"
 _KILLED = "kubelet.kill_unhealthy_container"
+_TAINT_EVICTED = "taint-eviction.delete"
+_REFUSED = Phrase("a webhook refuses the deletion of its pod", "a webhook refuses the deletion of its {n} pods")
 _STARTS = ("kubelet.start_container", "kubelet.restart_container")
 _READY = ("application.listen", "kubelet.become_ready")
 _STOPPED = Phrase("an old pod is stopped", "{n} old pods are stopped")
@@ -35,7 +37,7 @@ _REACTIONS: Mapping[str, Phrase] = {
     _KILLED: Phrase("a failed probe restarts its container", "failed probes restart its containers"),
     "dependency.go_away": Phrase("{0}, which it needs, stops answering", "{n} Services that it needs stop answering"),
     "dependency.come": Phrase("{0} answers again", "{n} Services that it needs answer again"),
-    "taint-eviction.delete": Phrase("its pod is deleted", "its {n} pods are deleted"),
+    _TAINT_EVICTED: Phrase("its pod is deleted", "its {n} pods are deleted"),
     "replicaset-controller.delete_pod": _STOPPED,
     "statefulset-controller.delete_pod": _STOPPED,
     "daemonset-controller.delete_pod": _STOPPED,
@@ -159,8 +161,15 @@ def _waited_for_probe(before: Sequence[Moment], steps: Sequence[Taken], seconds:
 
 def _clauses(steps: Sequence[Taken], phrases: Mapping[str, Phrase], world: World) -> Iterator[Clause]:
     """The clauses for the steps of an instant, one for each action that has a phrase."""
-    alike = grouped((str(step.action), step) for step in steps if str(step.action) in phrases)
-    return (Clause(phrases[action], _about(same[0], world), len(same)) for action, same in alike.items())
+    told = (step for step in steps if str(step.action) in phrases)
+    alike = grouped(((str(step.action), _is_refused(step)), step) for step in told)
+    for (action, is_refused), same in alike.items():
+        yield Clause(_REFUSED if is_refused else phrases[action], _about(same[0], world), len(same))
+
+
+def _is_refused(step: Taken) -> bool:
+    """A taint eviction has a label only if a webhook refuses it."""
+    return str(step.action) == _TAINT_EVICTED and bool(step.label)
 
 
 def _about(step: Taken, world: World) -> tuple[Ref, ...]:

@@ -16,6 +16,10 @@ from clusterproof.models.kubernetes.explain.diagnosis.admission import pods_refu
 from clusterproof.models.kubernetes.explain.diagnosis.diagnose import joined
 from clusterproof.models.kubernetes.explain.diagnosis.drains import drains_blocked
 from clusterproof.models.kubernetes.explain.diagnosis.references import pods_without_keys
+from clusterproof.models.kubernetes.explain.diagnosis.refused_requests import (
+    pods_kept_by_webhooks,
+    replica_sets_refused,
+)
 from clusterproof.models.kubernetes.explain.diagnosis.scheduling import (
     pods_without_node,
     refusals_of_nodes,
@@ -35,7 +39,8 @@ from clusterproof.system import Diagnosis
 def why_down(c: Cluster) -> Reason | None:
     """What the model says about an outage that does not end. c: the part of the cluster that is down."""
     others = chain(drains_blocked(c), pods_without_dependencies(c), services_out_of_reach(c))
-    return why_unscheduled(c) or why_pending(c) or _quoting(Why.DIAGNOSED, others)
+    kept = _quoting(Why.KEPT_BY_WEBHOOK, pods_kept_by_webhooks(c))
+    return kept or why_unscheduled(c) or why_pending(c) or _quoting(Why.DIAGNOSED, others)
 
 
 def why_unscheduled(c: Cluster) -> Reason | None:
@@ -60,7 +65,7 @@ def why_pending(c: Cluster) -> Reason | None:
     """The reason why a pod is not created, or gets no node or no volume; None if all pods run."""
     return (
         _quoting(Why.NO_NODE, pods_without_node(c))
-        or _quoting(Why.POD_REFUSED, pods_refused(c))
+        or _quoting(Why.POD_REFUSED, chain(pods_refused(c), replica_sets_refused(c)))
         or _quoting(Why.NOT_MOUNTED, _not_mounted(c))
         or _failing_now(c)
     )

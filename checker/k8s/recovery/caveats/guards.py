@@ -170,7 +170,7 @@ class Guards:
             own_delays = _delays([*own.values()]) if asked else Delay.NONE
             prove = partial(self.guarantees.of, server, need, asked, own_delays, is_optional=not guard.is_modelled)
             return _Outage(_Away.NEVER, is_plain=self._is_plain(server, question, prove, own))
-        delays = one_way_needs.delays_by(need, client.constants, is_drain=question.effects.drains)
+        delays = one_way_needs.delays_by(need, client.constants, question.effects)
         # Running pods must stay ready without the control plane, and the end of a run does not show that.
         if is_cycle or delays is None or (question.effects.stops_the_control_plane and stops_running_pods(need)):
             return _Outage()

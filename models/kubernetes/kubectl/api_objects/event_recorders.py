@@ -166,6 +166,8 @@ def _taint_eviction(says: str) -> Recorder:
 
     def recorder(step: PastStep) -> Iterator[Event]:
         p = PodId(step.arguments[0])
+        if step.before.pods[p].given_up:  # forgetting a refused deletion cancels nothing
+            return
         message = f"{says} Pod {_full_name(step.before, p)}"
         yield _pod_event(step.before, p, "TaintManagerEviction", message, "taint-eviction-controller")
 
