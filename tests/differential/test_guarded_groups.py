@@ -18,6 +18,7 @@ pytestmark = pytest.mark.slow
 
 PINNED = {"nodeSelector": {HOSTNAME: "worker-1"}}
 DELETIONS = [{"apiGroups": [""], "apiVersions": ["v1"], "operations": ["DELETE"], "resources": ["pods"]}]
+TAINTS = webhook("gate", rules=[DELETIONS[0] | {"operations": ["UPDATE"], "resources": ["nodes"]}])
 
 
 def guard(server: str = "gate", client: str = "web", **fields):
@@ -37,6 +38,10 @@ INPUTS = {
     "gets the uncordon": ("upgrade", [app("gate", pod=PINNED), workload(), guard()], "PROVED", "delayed"),
     "deletions": ("upgrade", [app("gate"), workload(), guard(rules=DELETIONS)], "PROVED", "joined"),
     "held deletions": ("upgrade", [app("gate", pod=PINNED), workload(), guard(rules=DELETIONS)], "REFUTED", "joined"),
+    "lost deletions": ("worker-lost", [app("gate"), workload(), guard(rules=DELETIONS)], "REFUTED", "joined"),
+    "taints": ("worker-lost", [app("gate"), workload(), TAINTS], "REFUTED", "joined"),
+    "taints of a set": ("worker-lost", [app("gate", kind="StatefulSet"), workload(), TAINTS], "REFUTED", "joined"),
+    "no taint in a drain": ("upgrade", [app("gate"), workload(), TAINTS], "PROVED", "delayed"),
     "own flaw": ("upgrade", [app("gate"), workload(), budget(minAvailable=1), guard()], "REFUTED", "delayed"),
     "guards itself": ("worker-lost", [app("gate"), workload(), webhook("gate")], "REFUTED", "joined"),
     "may wait": ("worker-lost", [app("gate", kind="StatefulSet"), workload(), guard()], "PROVED", "delayed"),

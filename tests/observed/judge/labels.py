@@ -11,6 +11,7 @@ from observed.judge.reasons import WAITS
 from support.kubernetes.builder import Object
 
 STORED = Path(__file__).with_name("labels.yaml")
+STORED_WRITTEN = Path(__file__).with_name("written_labels.yaml")
 
 Cell = tuple[str, str]
 """A workload and an event."""
@@ -23,6 +24,12 @@ class Label(StrEnum):
     RECOVERED = "recovered"
     WAITS = "waits for its worker"
     STUCK = "stuck"
+
+
+def without_namespace(workload: str) -> str:
+    """Return a row of `check` as plays name it."""
+    kind, *_, name = workload.split("/")
+    return f"{kind}/{name}"
 
 
 def labels_of(outcomes: Iterable[Object]) -> dict[Cell, Label]:
@@ -51,8 +58,10 @@ def _labels_of_play(outcome: Object) -> Iterator[tuple[str, Label]]:
         yield from ((row, Label.STUCK) for row in stuck.get("return", ()))
 
 
-def passes_wrongly(cell: Object, label: Label) -> bool:
-    """Return whether a cell of the JSON of `check` promises more than Kubernetes did."""
+def passes_wrongly(cell: Object, label: Label, caveat: str = "") -> bool:
+    """Return whether a cell of the JSON of `check` promises more than Kubernetes did. caveat: as in `Application`."""
     if cell["shown"] in ("REFUTED", "UNDETERMINED"):
+        return False
+    if caveat and cell["shown"] == "PROVED, but" and any(caveat in each["text"] for each in cell["limits"]):
         return False
     return label == Label.STUCK or (label == Label.WAITS and not cell["excuse"])

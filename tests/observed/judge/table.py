@@ -33,14 +33,14 @@ class Table:
             return
         cells = {(each["workload"], each["event"]): each for each in result["cells"]}
         for key, label in labels.items():
-            self._add_cell(f"{folder.path} {' '.join(key)}", cells[key], label)
+            self._add_cell(f"{folder.path} {' '.join(key)}", cells[key], label, folder.application.caveat)
         for fix in folder.fixes():
             self._add_fix(folder, fix, labels)
 
-    def _add_cell(self, where: str, cell: Object, label: Label) -> None:
+    def _add_cell(self, where: str, cell: Object, label: Label, caveat: str) -> None:
         shown = "simulated, may wait" if cell["shown"] == "simulated" and cell["excuse"] else cell["shown"]
         self.cells[shown, label] += 1
-        if passes_wrongly(cell, label):
+        if passes_wrongly(cell, label, caveat):
             self.failures.append(f"wrong pass: {where}: {shown}; {label}")
         elif shown == "REFUTED" and label in (Label.RECOVERED, Label.WAITS):
             self.notes.append(f"refuted, but {label}: {where}")

@@ -27,10 +27,17 @@ from support.kubernetes.clusters import (
     without,
 )
 
-from clusterproof import Map, SetOf
+from clusterproof import Map, SetOf, Timer
 from clusterproof.checker.check import check_system
 from clusterproof.checker.results.verdict import Verdict
-from clusterproof.models.kubernetes.components import kubectl, kubelet, replicaset_controller, webhooks
+from clusterproof.models.kubernetes.components import (
+    faults,
+    kubectl,
+    kubelet,
+    replicaset_controller,
+    taint_eviction,
+    webhooks,
+)
 from clusterproof.models.kubernetes.decisions.webhooks import NAME_LABEL
 from clusterproof.models.kubernetes.explain.diagnosis.admission import refused_pods
 from clusterproof.models.kubernetes.state import Cluster
@@ -141,6 +148,22 @@ def test_deletions_may_be_refused_too() -> None:
 
     leaving = without(changed(c, "pods", A, deleting=True), "containers", A)
     assert not is_enabled(leaving, kubelet.finish_deletion, WORKER, A)
+
+
+@pytest.mark.slow
+def test_a_refused_taint_eviction_is_repeated_only_after_a_change() -> None:
+    """The controller forgets the refusal when the taints change or it restarts, but not when the webhook is back."""
+    tainted = changed(calm(operations="DELETE"), "nodes", WORKER, unreachable_no_execute=True)
+    due = changed(changed(tainted, "machines", WORKER, link=False), "pods", A, eviction=Timer(0))
+
+    refused = after(due, taint_eviction.delete, A)
+    back = changed(refused, "machines", WORKER, link=True)
+
+    assert (refused.pods[A].deleting, refused.pods[A].given_up) == (False, 1)
+    assert not any(is_enabled(back, each, A) for each in taint_eviction.controller.actions)
+    untainted = changed(back, "nodes", WORKER, unreachable_no_execute=False)
+    assert not after(untainted, taint_eviction.cancel, A).pods[A].given_up
+    assert not after(back, faults.stop_control_plane).pods[A].given_up
 
 
 def test_workloads_may_be_refused_when_they_are_created() -> None:

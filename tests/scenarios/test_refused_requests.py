@@ -1,0 +1,167 @@
+"""Webhooks that refuse taints, deletions and ReplicaSets, and failures at the maximum of an autoscaler."""
+
+from __future__ import annotations
+
+from pathlib import Path
+
+import pytest
+from support.harness.commands import run_on
+from support.kubernetes.builder import (
+    Object,
+    apart,
+    app,
+    as_text,
+    autoscaler,
+    node,
+    quota,
+    requests,
+    webhook,
+    workload,
+)
+
+pytestmark = [pytest.mark.slow, pytest.mark.usefixtures("in_empty_folder")]
+
+WEB, GATE, KEPT = "Deployment/web", "Deployment/gate", "webhook-blocks-eviction"
+ONLY_WEB = {"objectSelector": {"matchLabels": {"app": "web"}}}
+NOT_HERE = {"key": "kubernetes.io/metadata.name", "operator": "NotIn", "values": ["default"]}
+ELSEWHERE = {"namespaceSelector": {"matchExpressions": [NOT_HERE]}}
+
+
+def gate_on(resource: str, *operations: str, scope: str = "*", **fields: object) -> Object:
+    """Return a webhook with one rule, which the workload gate answers."""
+    rule = {"apiGroups": ["*"], "apiVersions": ["*"], "operations": [*operations], "resources": [resource]}
+    return webhook("gate", rules=[rule | {"scope": scope}], **fields)
+
+
+def leaving_after(seconds: int) -> Object:
+    """Return the fields of a pod that tolerates a lost node for some time."""
+    taint = {"key": "node.kubernetes.io/unreachable", "operator": "Exists", "effect": "NoExecute"}
+    return {"tolerations": [taint | {"tolerationSeconds": seconds}]}
+
+
+def without_label(key: str) -> Object:
+    """Return the fields of a webhook that spares objects with a label."""
+    return {"objectSelector": {"matchExpressions": [{"key": key, "operator": "DoesNotExist"}]}}
+
+
+DELETIONS, TAINTS = gate_on("pods", "CREATE", "DELETE", **ONLY_WEB), gate_on("*", "UPDATE", **ELSEWHERE)
+ONE, TWO = app("gate"), app("gate", replicas=2, pod=apart("gate"))
+LOSSES = {
+    "deletions": ([ONE, workload(), DELETIONS], {WEB}),
+    "deletions without a wait": ([ONE, workload(pod=leaving_after(0)), DELETIONS], {WEB}),
+    "deletions after its return": ([app("gate", pod=leaving_after(30)), workload(), DELETIONS], set()),
+    "deletions, two pods apart": ([TWO, workload(), DELETIONS], set()),
+    "only creations": ([ONE, workload(), gate_on("pods", "CREATE", **ONLY_WEB)], set()),
+    "taints, in an excluded namespace": ([ONE, workload(), TAINTS], {WEB, GATE}),
+    "taints, by a rule for nodes": ([ONE, workload(), gate_on("nodes", "UPDATE")], {WEB, GATE}),
+    "taints, without a label": ([ONE, workload(), gate_on("*", "UPDATE", **without_label("skip"))], {WEB, GATE}),
+    "taints, two pods apart": ([TWO, workload(), TAINTS], set()),
+    "no taints, by the scope": ([ONE, workload(), gate_on("*", "UPDATE", scope="Namespaced")], set()),
+    "no taints, by the policy": ([ONE, workload(), gate_on("*", "UPDATE", failurePolicy="Ignore")], set()),
+}
+"""The objects, and the workloads that do not recover from the loss of a worker."""
+
+
+def codes_of(ran) -> set[str]:
+    """Return the codes of the errors."""
+    return {each["code"] for each in ran.data["diagnostics"] if each["level"] == "error"}
+
+
+@pytest.mark.parametrize("name", LOSSES)
+def test_a_lost_webhook_may_keep_pods_on_its_node(name: str) -> None:
+    """Exactly the workloads whose taint or deletion it refuses are refuted, and the others are proved."""
+    objects, refuted = LOSSES[name]
+    workers = 3 if TWO in objects else 2
+
+    ran = run_on(["check", "--event=worker-lost", f"--workers={workers}", "--try-fixes=off"], *objects)
+
+    verdicts = {row: cell["verdict"] for (row, _), cell in ran.cells.items()}
+    assert verdicts == {row: "REFUTED" if row in refuted else "PROVED" for row in (WEB, GATE)}
+    assert codes_of(ran) == ({KEPT} if refuted else set())
+
+
+@pytest.mark.parametrize("hook", [DELETIONS, gate_on("pods", "*", **ONLY_WEB), TAINTS], ids=["DELETE", "*", "taints"])
+def test_narrower_rules_are_proved(hook: Object) -> None:
+    """The fix changes the webhook, and passes its trial."""
+    ran = run_on(["check", "--event=worker-lost", "--workers=2", "--try-fixes=on"], ONE, workload(), hook)
+
+    fixes = [(each["effect"], [edit["kind"] for edit in each["edits"]]) for each in ran.data["fixes"]]
+    assert fixes == [("proved", ["ValidatingWebhookConfiguration"])]
+
+
+@pytest.mark.parametrize(
+    "hook", [gate_on("pods", "DELETE", **ONLY_WEB), gate_on("nodes", "UPDATE")], ids=["DELETE", "nodes"]
+)
+def test_no_fix_takes_away_the_purpose_of_a_rule(hook: Object) -> None:
+    """A rule that exists for the refused request gets no patch."""
+    ran = run_on(["check", "--event=worker-lost", "--workers=2", "--try-fixes=on"], ONE, workload(), hook)
+
+    assert (codes_of(ran), ran.data["fixes"]) == ({KEPT}, [])
+
+
+@pytest.mark.parametrize("hook", [DELETIONS, TAINTS], ids=["deletions", "taints"])
+def test_the_drill_names_the_same_cause(hook: Object) -> None:
+    """The only pod of web stays on the lost node in a simulation, too."""
+    ran = run_on(["drill", "--event=worker-lost", "--workers=2"], ONE, app(), hook)
+
+    assert f"error[{KEPT}]: a webhook keeps the pods of web on a lost node" in ran.out
+
+
+RECREATED = app("gate", strategy={"type": "Recreate"})
+
+
+@pytest.mark.parametrize(
+    ("flawed", "mended"),
+    [
+        ([RECREATED, gate_on("replicasets", "CREATE")], [ONE, gate_on("replicasets", "CREATE")]),
+        ([ONE, quota({"count/replicasets.apps": 1})], [ONE, quota({"count/replicasets.apps": 2})]),
+    ],
+    ids=["webhook", "quota"],
+)
+def test_a_refused_replica_set_has_a_cause(flawed: list[Object], mended: list[Object]) -> None:
+    """The error has a code that can be accepted."""
+    command = ["check", "--event=rollout", "--try-fixes=off"]
+
+    assert codes_of(run_on(command, *flawed)) == {"pod-refused"}
+    assert run_on(command, *mended).code == 0
+
+
+@pytest.fixture
+def on_three_nodes(in_empty_folder: None) -> list[str]:
+    """Return a command that checks on the user's nodes."""
+    size = {"cpu": "4", "memory": "16Gi", "pods": "110"}
+    Path("nodes.yaml").write_text(as_text(*(node(f"n{number}", size=size) for number in range(3))))
+    return ["check", "--nodes=nodes.yaml"]
+
+
+SURGING = workload(
+    "web", requests(cpu="100m"), replicas=2, strategy={"rollingUpdate": {"maxSurge": 1, "maxUnavailable": 0}}
+)
+ONE_ON_EACH_NODE = workload("web", requests(cpu="100m"), replicas=2, pod=apart()), autoscaler(2, 3)
+
+
+@pytest.mark.parametrize(("pods", "code"), [(3, 1), (4, 0)])
+def test_no_node_lifts_a_quota(on_three_nodes: list[str], pods: int, code: int) -> None:
+    """A rollout that a quota blocks at the autoscaler's maximum fails on the user's nodes, too."""
+    ran = run_on(
+        [*on_three_nodes, "--event=rollout", "--try-fixes=off"], SURGING, autoscaler(2, 3), quota({"pods": pods})
+    )
+
+    assert ran.code == code
+
+
+def test_a_further_node_may_help_a_pending_pod(on_three_nodes: list[str]) -> None:
+    """That failure stays a caveat, and the answer about a lost worker names it."""
+    ran = run_on([*on_three_nodes, "--event=worker-lost", "--try-fixes=off"], *ONE_ON_EACH_NODE)
+
+    assert (ran.code, [each["code"] for each in ran.cells[WEB, "worker-lost"]["limits"]]) == (0, ["largest-size"])
+    assert "but not at an autoscaler's maximum" in " ".join(ran.out.split())
+
+
+def test_an_update_is_tried_at_the_asked_size(on_three_nodes: list[str]) -> None:
+    """With an old pod on every node, the fix needs another strategy."""
+    ran = run_on([*on_three_nodes, "--event=worker-lost", "--set=autoscaled=max", "--try-fixes=on"], *ONE_ON_EACH_NODE)
+
+    (fix,) = ran.data["fixes"]
+    assert fix["effect"] == "proved"
+    assert any("strategy" in each["patch"]["spec"] for each in fix["edits"])
