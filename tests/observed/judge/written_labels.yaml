@@ -18,8 +18,8 @@ applications:
   kyverno-guards-itself:
     digest: 783aa89dd406
     labels:
-      Deployment/gate: {rollout: recovered, upgrade: recovered, worker-lost: stuck}
-      Deployment/web: {rollout: recovered, upgrade: recovered, worker-lost: stuck}
+      Deployment/gate: {rollout: recovered, upgrade: stuck, worker-lost: stuck}
+      Deployment/web: {rollout: recovered, upgrade: stuck, worker-lost: stuck}
   gatekeeper-three:
     digest: d38c5012dd96
     labels:

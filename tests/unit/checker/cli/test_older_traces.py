@@ -8,7 +8,7 @@ from pathlib import Path
 from typing import Any
 
 import pytest
-from support.kubernetes.builder import apart, app, as_text, autoscaler, probe, requests, scaled_object
+from support.kubernetes.builder import apart, app, as_text, autoscaler, probe, requests, scaled_object, webhook
 from support.kubernetes.clusters import deployment, service
 
 from clusterproof.checker.k8s.cluster import subjects
@@ -17,6 +17,7 @@ from clusterproof.checker.render.itf_reading import TraceFileError
 from clusterproof.checker.request.release import NEWEST, Release
 from clusterproof.checker.request.request import Request
 from clusterproof.models.kubernetes import model
+from clusterproof.models.kubernetes.components import admission
 from clusterproof.models.kubernetes.setup.initial import equal_pods
 from clusterproof.testing import PropertyFailed, assert_fixed, replay, system_from
 
@@ -106,6 +107,25 @@ def test_a_pinned_test_of_0_3_fails_until_it_is_fixed() -> None:
         assert_fixed(flawed, steps, property_name="service-available", object_name="Service/web")
     assert_fixed(mended, steps, property_name="service-available", object_name="Service/web")
     assert len(replay(flawed, steps)) == len(steps) + 1
+
+
+@pytest.mark.slow
+def test_a_trace_of_0_9_may_end_with_a_refused_eviction(
+    here: Path, command: Callable[..., Any], monkeypatch: pytest.MonkeyPatch
+) -> None:
+    """A webhook refuses the deletion of its own lost pod, which was no step then."""
+    rule = {"apiGroups": [""], "apiVersions": ["v1"], "operations": ["DELETE"], "resources": ["pods"]}
+    (here / "web.yaml").write_text(as_text(app(), webhook(rules=[rule])))
+    with monkeypatch.context() as earlier:
+        earlier.setattr(admission, "refuses_deletion", lambda *_: False)
+        command("check", "-f", "web.yaml", "--event=worker-lost", "--try-fixes=off", "--out=traces")
+    (path,) = Path("traces").glob("*.json")
+    assert command("replay", str(path)).code == 2
+    trace = json.loads(path.read_text())
+    trace["#meta"]["run"]["request"]["release"] = Release.V0_9.name
+    path.write_text(json.dumps(trace))
+
+    assert command("replay", str(path)).code == 0
 
 
 OF_0_4 = {"older": False, "as_in_0_3": False, "simulated": True}
