@@ -107,6 +107,15 @@ def test_the_drill_names_the_same_cause(hook: Object) -> None:
     assert f"error[{KEPT}]: a webhook keeps the pods of web on a lost node" in ran.out
 
 
+def test_a_terminating_pod_admits_no_successor() -> None:
+    """A preStop hook does not save a webhook that guards its own only pod from a drain."""
+    slow = app("gate", {"lifecycle": {"preStop": {"sleep": {"seconds": 5}}}})
+    command = ["check", "--event=drain", "--try-fixes=off"]
+
+    assert codes_of(run_on(command, slow, gate_on("pods", "CREATE"))) == {"pod-refused"}
+    assert run_on(command, slow, gate_on("pods", "CREATE", **ELSEWHERE)).code == 0
+
+
 RECREATED = app("gate", strategy={"type": "Recreate"})
 
 

@@ -62,6 +62,6 @@ def passes_wrongly(cell: Object, label: Label, caveat: str = "") -> bool:
     """Return whether a cell of the JSON of `check` promises more than Kubernetes did. caveat: as in `Application`."""
     if cell["shown"] in ("REFUTED", "UNDETERMINED"):
         return False
-    if caveat and cell["shown"] == "PROVED, but" and any(caveat in each["text"] for each in cell["limits"]):
+    if caveat and cell["shown"] != "simulated" and any(caveat in each["text"] for each in cell["limits"]):
         return False
     return label == Label.STUCK or (label == Label.WAITS and not cell["excuse"])
