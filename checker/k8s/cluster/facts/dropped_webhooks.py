@@ -1,7 +1,7 @@
 """The requests that recovery needs, that a webhook may refuse, and about which the model does not ask it.
 
-The model asks a webhook only about new objects and deleted pods, and only if it knows when the webhook is called and
-which pods answer. Anything else that a webhook with failurePolicy Fail may see is a fact.
+The model asks a webhook only about new objects, deleted pods and one taint, and only if it knows when the webhook is
+called and which pods answer. Anything else that a webhook with failurePolicy Fail may see is a fact.
 """
 
 from collections.abc import Iterator, Sequence
