@@ -111,3 +111,43 @@ applications:
     labels:
       Deployment/cache: {rollout: recovered, upgrade: recovered, worker-lost: recovered}
       Deployment/web: {rollout: recovered, upgrade: recovered, worker-lost: recovered}
+  cost-labels:
+    digest: 2f5c0e7ce369
+    labels:
+      Deployment/cost-labels: {rollout: recovered, upgrade: recovered, worker-lost: recovered}
+      Deployment/dashboards: {rollout: recovered, upgrade: recovered, worker-lost: recovered}
+  image-signatures:
+    digest: d65966f0ce96
+    labels:
+      Deployment/signature-cache: {rollout: recovered, upgrade: recovered, worker-lost: stuck}
+      Deployment/verifier: {rollout: recovered, upgrade: recovered, worker-lost: stuck}
+      Deployment/invoices: {rollout: recovered, upgrade: recovered, worker-lost: recovered}
+  pod-baseline:
+    digest: 2970ba5f40ff
+    labels:
+      Deployment/baseline: {rollout: recovered, upgrade: recovered, worker-lost: recovered}
+      Deployment/accounts: {rollout: recovered, upgrade: recovered, worker-lost: recovered}
+  policy-store:
+    digest: be8c8372c320
+    labels:
+      StatefulSet/policy-store: {rollout: stuck, upgrade: stuck, worker-lost: stuck}
+      Deployment/gatehouse: {rollout: recovered, upgrade: stuck, worker-lost: stuck}
+      Deployment/contacts: {rollout: recovered, upgrade: stuck, worker-lost: stuck}
+  registry-rewriter:
+    digest: 5469ef93c176
+    labels:
+      Deployment/rewriter: {rollout: stuck, upgrade: stuck, worker-lost: stuck}
+      Deployment/wiki: {rollout: recovered, upgrade: stuck, worker-lost: recovered}
+  search-api:
+    digest: 0cf0a9f5841d
+    labels:
+      Deployment/query: {rollout: recovered, upgrade: recovered, worker-lost: recovered}
+  thumbnails:
+    digest: bf25934b6c49
+    labels:
+      Deployment/resizer: {rollout: recovered, upgrade: recovered, worker-lost: recovered}
+  ticket-sale:
+    digest: a94734e9b8ff
+    labels:
+      Deployment/catalog: {rollout: recovered, upgrade: stuck, worker-lost: recovered}
+      Deployment/checkout: {rollout: stuck, worker-lost: recovered, upgrade: recovered}
