@@ -17,11 +17,14 @@ from observed.judge.labels import STORED_WRITTEN, Cell, Label, passes_wrongly, w
 from observed.judge.written import WRITTEN
 from support.harness.commands import run_command
 from support.harness.effort import only_if_full
+from support.kubernetes.builder import Object
 
 pytestmark = pytest.mark.slow
 
 PLAYED = yaml.load(STORED_WRITTEN.read_text(), yaml.CSafeLoader)["applications"]
 AT_ONCE = 40
+STATES_TO_REFUTE = 2_000
+"""Without a bound, the searches for further counterexamples would take most of the time."""
 
 
 def hanging(labels: dict[Cell, Label]) -> dict[Cell, Label]:
@@ -35,14 +38,19 @@ def stored(name: str) -> dict[Cell, Label]:
     return {(row, event): Label(text) for row, events in rows.items() for event, text in events.items()}
 
 
-def wrong_passes(name: str, labels: dict[Cell, Label], folder: Path) -> dict[Cell, str]:
-    """Check only the events of some cells, and return what those read that promise too much."""
-    application, events = WRITTEN[name], sorted({f"--event={event}" for _, event in labels})
-    application.write(folder)
+def checked(name: str, labels: dict[Cell, Label], folder: Path, *options: str) -> dict[Cell, Object]:
+    """Check only the workloads and events of some cells, and return these cells."""
+    WRITTEN[name].write(folder)
     files = f"{folder}/app.yaml", f"--nodes={folder}/nodes.yaml", f"--json={folder}/check.json"
-    ran = run_command("prove", *files, *events, "--cores=1", "--try-fixes=off")
+    chosen = {each for row, event in labels for each in (f"--workload={row.partition('/')[2]}", f"--event={event}")}
+    ran = run_command("prove", *files, *sorted(chosen), "--cores=1", "--try-fixes=off", *options)
     cells = {(without_namespace(row), event): each for (row, event), each in ran.cells.items()}
-    wrong = (key for key, label in labels.items() if passes_wrongly(cells[key], label, application.caveat))
+    return {key: cells[key] for key in labels}
+
+
+def wrong_passes(name: str, labels: dict[Cell, Label], cells: dict[Cell, Object]) -> dict[Cell, str]:
+    """Return what those cells read that promise too much."""
+    wrong = (key for key, label in labels.items() if passes_wrongly(cells[key], label, WRITTEN[name].caveat))
     return {key: cells[key]["shown"] for key in wrong}
 
 
@@ -56,8 +64,14 @@ def test_the_applications_are_those_that_were_played() -> None:
 
 @pytest.mark.parametrize("name", [name for name in PLAYED if hanging(stored(name))])
 def test_no_stuck_cell_passes(name: str, tmp_path: Path) -> None:
-    """A stuck cell is REFUTED or UNDETERMINED, or has the caveat that its application names."""
-    assert wrong_passes(name, hanging(stored(name)), tmp_path) == {}
+    """A stuck cell is REFUTED, or has the caveat that its application names."""
+    labels = hanging(stored(name))
+    needs_a_proof = WRITTEN[name].caveat or Label.WAITS in labels.values()
+
+    cells = checked(name, labels, tmp_path, *(() if needs_a_proof else [f"--bound=states={STATES_TO_REFUTE}"]))
+
+    assert wrong_passes(name, labels, cells) == {}
+    assert [key for key, cell in cells.items() if cell["shown"] == "UNDETERMINED"] == []
 
 
 @pytest.mark.skipif(not only_if_full(True), reason="only a full run plays them again")
@@ -72,8 +86,8 @@ def test_a_new_play_refutes_no_pass(tmp_path: Path) -> None:
     assert play_all(wanted, AT_ONCE) or play_all(wanted, AT_ONCE)  # the second repeats the plays without an answer
 
     now = {name: hanging(folder.labels() or {}) for name, folder in folders.items()}
-    new = {name: dict(now[name].items() - stored(name).items()) for name in now}
-    wrong = {name: wrong_passes(name, labels, folders[name].path) for name, labels in new.items() if labels}
-    assert not any(wrong.values()), wrong
+    for name, folder in folders.items():
+        if new := dict(now[name].items() - stored(name).items()):
+            assert wrong_passes(name, new, checked(name, new, folder.path)) == {}, name
     again = [cell in now[name] for name in now for cell in hanging(stored(name))]
     assert sum(again) > 0.75 * len(again)  # on a busy machine, a race may end well
