@@ -80,7 +80,11 @@ def test_a_lost_webhook_may_keep_pods_on_its_node(name: str) -> None:
     assert codes_of(ran) == ({KEPT} if refuted else set())
 
 
-@pytest.mark.parametrize("hook", [DELETIONS, gate_on("pods", "*", **ONLY_WEB), TAINTS], ids=["DELETE", "*", "taints"])
+EVERYTHING = gate_on("*", "*", objectSelector={"matchExpressions": [NOT_HERE | {"key": "app", "values": ["gate"]}]})
+TWICE = TAINTS | {"webhooks": [*TAINTS["webhooks"], TAINTS["webhooks"][0] | {"name": "other.example.com"}]}
+
+
+@pytest.mark.parametrize("hook", [DELETIONS, TAINTS, EVERYTHING, TWICE], ids=["deletions", "taints", "both", "twice"])
 def test_narrower_rules_are_proved(hook: Object) -> None:
     """The fix changes the webhook, and passes its trial."""
     ran = run_on(["check", "--event=worker-lost", "--workers=2", "--try-fixes=on"], ONE, workload(), hook)

@@ -16,43 +16,50 @@ from clusterproof.models.kubernetes.explain.catalogue.fix import Fix, Yaml, head
 from clusterproof.models.kubernetes.state.admission_scope import WebhookScope
 
 _OTHER_OPERATIONS = ("CREATE", "UPDATE", "CONNECT")
+# What to do, and its price.
+_NAMESPACED = (
+    "Add scope: Namespaced to the rules that match Nodes.",
+    "These rules then check no cluster-scoped objects, such as Namespaces and ClusterRoles.",
+)
+_NO_DELETE = (
+    "Remove the operation DELETE from the rules that match pods.",
+    "These rules then no longer protect anything from being deleted.",
+)
 
 
-def spare_nodes(webhook: WebhookScope) -> Fix | None:
-    """Limit the rules that match Nodes to objects in namespaces; None if a rule is meant for Nodes."""
-    rules = webhook.webhook.rules
-    matching = [each for each in rules if rule_matches(each, CORDON, is_namespaced=False)]
-    if any(each.scope == "Cluster" or "nodes" in each.resources for each in matching):
+def spare_lost_nodes(webhooks: Sequence[WebhookScope]) -> Fix | None:
+    """Let the webhooks of one configuration see neither the taints of Nodes nor the deletion of pods.
+
+    It is one fix, because a patch replaces the whole list of rules. None if a rule is meant for these requests.
+    """
+    rules = [rule for each in webhooks for rule in each.webhook.rules]
+    for_nodes, for_deletions = [*filter(_matches_nodes, rules)], [each for each in rules if rule_matches(each, DELETE)]
+    if any(each.scope == "Cluster" or "nodes" in each.resources for each in for_nodes):
         return None
-    narrowed = [attrs.evolve(each, scope="Namespaced") if each in matching else each for each in rules]
-    return _with_rules(webhook, narrowed).saying(
-        "Add scope: Namespaced to the rules that match Nodes.",
-        price="These rules then check no cluster-scoped objects, such as Namespaces and ClusterRoles.",
-    )
-
-
-def spare_deletions(webhook: WebhookScope) -> Fix | None:
-    """Take DELETE out of the rules that match pods; None if a rule is meant for deletions."""
-    rules = webhook.webhook.rules
-    matching = [each for each in rules if rule_matches(each, DELETE)]
-    if any(each.operations == (DELETE.operation,) for each in matching):
+    if any(each.operations == (DELETE.operation,) for each in for_deletions):
         return None
-    return _with_rules(webhook, [_without_deletions(each) if each in matching else each for each in rules]).saying(
-        "Remove the operation DELETE from the rules that match pods.",
-        price="These rules then no longer protect anything from being deleted.",
-    )
-
-
-def _without_deletions(rule: WebhookRule) -> WebhookRule:
-    kept = (each for each in _OTHER_OPERATIONS if each in rule.operations or "*" in rule.operations)
-    return attrs.evolve(rule, operations=tuple(kept))
-
-
-def _with_rules(webhook: WebhookScope, rules: Sequence[WebhookRule]) -> Fix:
-    """A patch replaces the whole list of rules."""
-    configuration = Ref.named(webhook.configuration)
+    configuration = Ref.named(webhooks[0].configuration)
     head = head_of("admissionregistration.k8s.io/v1", configuration.kind, configuration.name)
-    return object_fix({**head, "webhooks": [{"name": webhook.webhook.name, "rules": [*map(_written, rules)]}]})
+    narrowed = [
+        {"name": each.webhook.name, "rules": [_written(_narrowed(rule)) for rule in each.webhook.rules]}
+        for each in webhooks
+    ]
+    changes = [words for words, needed in ((_NAMESPACED, for_nodes), (_NO_DELETE, for_deletions)) if needed]
+    what_to_do, price = (" ".join(each) for each in zip(*changes, strict=True))
+    return object_fix({**head, "webhooks": narrowed}).saying(what_to_do, price=price)
+
+
+def _matches_nodes(rule: WebhookRule) -> bool:
+    return rule_matches(rule, CORDON, is_namespaced=False)
+
+
+def _narrowed(rule: WebhookRule) -> WebhookRule:
+    if _matches_nodes(rule):
+        rule = attrs.evolve(rule, scope="Namespaced")
+    if rule_matches(rule, DELETE):
+        kept = (each for each in _OTHER_OPERATIONS if each in rule.operations or "*" in rule.operations)
+        rule = attrs.evolve(rule, operations=tuple(kept))
+    return rule
 
 
 def _written(rule: WebhookRule) -> Yaml:

@@ -5,18 +5,17 @@ Source: https://kubernetes.io/docs/concepts/cluster-administration/admission-web
 
 from __future__ import annotations
 
-from collections.abc import Iterator, Mapping, Sequence
+from collections.abc import Iterator, Sequence
 
 from clusterproof.groups import grouped
 from clusterproof.models.kubernetes.components import admission, node_lifecycle, quotas, webhooks
 from clusterproof.models.kubernetes.components.deployment_controller import new_replica_set_of
 from clusterproof.models.kubernetes.decisions.resource_quota import COUNTED_KINDS
 from clusterproof.models.kubernetes.decisions.webhooks import DELETE
-from clusterproof.models.kubernetes.explain.catalogue.fix import Fix
 from clusterproof.models.kubernetes.explain.catalogue.nodes import tolerates_lost_node
 from clusterproof.models.kubernetes.explain.catalogue.starts import leave_out_own_namespace
 from clusterproof.models.kubernetes.explain.catalogue.target import Target, Targets, no_targets
-from clusterproof.models.kubernetes.explain.catalogue.webhook_rules import spare_deletions, spare_nodes
+from clusterproof.models.kubernetes.explain.catalogue.webhook_rules import spare_lost_nodes
 from clusterproof.models.kubernetes.explain.diagnosis import codes
 from clusterproof.models.kubernetes.explain.diagnosis.workloads import advice, alternative, change, pods_text
 from clusterproof.models.kubernetes.setup.workloads import full_name
@@ -41,14 +40,14 @@ def pods_kept_by_webhooks(c: Cluster) -> Iterator[Diagnosis]:
                 f"Kubernetes cannot taint {n}, because the webhook {_names(refusing)} is down and checks every update "
                 f"of a Node. So nothing evicts {pods_text(c, pods)} from that node."
             )
-            yield _kept(c, happened, pods, {each: spare_nodes(each) for each in refusing})
+            yield _kept(c, happened, pods, refusing)
         elif kept := [p for p in pods if c.pods[p].given_up]:
             refusing = [each for each in c.scope.webhooks if any(_sees_deletion(c, each, p) for p in kept)]
             happened = (
                 f"Kubernetes could not delete {pods_text(c, kept)} from {n}, because the webhook {_names(refusing)} "
                 "was down. Kubernetes does not try again when the webhook is back."
             )
-            yield _kept(c, happened, kept, {each: spare_deletions(each) for each in refusing})
+            yield _kept(c, happened, kept, refusing)
 
 
 def _should_leave(c: Cluster, p: PodId, pod: Pod, n: NodeId) -> bool:
@@ -64,14 +63,13 @@ def _names(refusing: Sequence[WebhookScope]) -> str:
     return series(dict.fromkeys(each.webhook.name for each in refusing), "or")
 
 
-def _kept(c: Cluster, happened: str, pods: Sequence[PodId], fixes: Mapping[WebhookScope, Fix | None]) -> Diagnosis:
-    """fixes: for each webhook, the change of its rules, unless these exist for just the refused request."""
+def _kept(c: Cluster, happened: str, pods: Sequence[PodId], refusing: Sequence[WebhookScope]) -> Diagnosis:
     apart = SuggestedChange(_APART.format(place="zone" if c.scope.zones_may_be_lost else "node"))
     changes: list[str] = []
-    for webhook, fix in fixes.items():
-        name = webhook.configuration
+    for name, own in grouped((each.configuration, each) for each in refusing).items():
+        fix = spare_lost_nodes(own)
         texts = (advice(fix, of=name), alternative(apart)) if fix else (apart,)
-        changes += (change(webhook.source, name, each) for each in texts)
+        changes += (change(own[0].source, name, each) for each in texts)
     return Diagnosis(
         happened=(happened,),
         change=tuple(dict.fromkeys(changes)),
