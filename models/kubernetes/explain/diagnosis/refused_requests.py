@@ -13,12 +13,11 @@ from clusterproof.models.kubernetes.components.deployment_controller import new_
 from clusterproof.models.kubernetes.decisions.resource_quota import COUNTED_KINDS
 from clusterproof.models.kubernetes.decisions.webhooks import DELETE
 from clusterproof.models.kubernetes.explain.catalogue.nodes import tolerates_lost_node
-from clusterproof.models.kubernetes.explain.catalogue.starts import leave_out_own_namespace
-from clusterproof.models.kubernetes.explain.catalogue.target import Target, Targets, no_targets
+from clusterproof.models.kubernetes.explain.catalogue.target import Targets, no_targets
 from clusterproof.models.kubernetes.explain.catalogue.webhook_rules import spare_lost_nodes
 from clusterproof.models.kubernetes.explain.diagnosis import codes
+from clusterproof.models.kubernetes.explain.diagnosis.admission import against_webhook
 from clusterproof.models.kubernetes.explain.diagnosis.workloads import advice, alternative, change, pods_text
-from clusterproof.models.kubernetes.setup.workloads import full_name
 from clusterproof.models.kubernetes.state import Cluster, Pod
 from clusterproof.models.kubernetes.state.admission_scope import WebhookScope
 from clusterproof.models.kubernetes.state.names import NodeId, PodId
@@ -86,19 +85,13 @@ def replica_sets_refused(c: Cluster, targets: Targets = no_targets) -> Iterator[
         name, metadata = c.scope.full_name_of(d), metadata_of(c.scope, "ReplicaSet", r, 0)
         if reasons := admission.refusals(c, "ReplicaSet", metadata.namespace, metadata.labels):
             refusing = webhooks.refusing(c, "CREATE", "ReplicaSet", metadata.namespace, metadata.labels)
-            changes = [_against_webhook(targets(name), each) for each in refusing]
+            changes = [against_webhook(targets(name), each) for each in refusing]
             yield Diagnosis(
                 happened=tuple(with_full_stop(f"{name} cannot create a ReplicaSet: {each}") for each in reasons),
                 change=tuple(dict.fromkeys((*changes, *_against_quotas(c, metadata.namespace)))),
                 codes=(codes.POD_REFUSED,),
+                involved=tuple(each.configuration for each in refusing),
             )
-
-
-def _against_webhook(target: Target | None, webhook: WebhookScope) -> str:
-    own = [each.name for one in target.webhooks for each in one.webhooks] if target else []
-    if target and webhook.webhook.name in own and (exempted := leave_out_own_namespace(target)):
-        return change(target.written.source, full_name(target.workload), advice(exempted))
-    return change(webhook.source, f"webhook {webhook.webhook.name}", "Keep the webhook available.")
 
 
 def _against_quotas(c: Cluster, namespace: str) -> Iterator[str]:
