@@ -156,6 +156,11 @@ ROWS = {
         "--set storage_classes=nas=shared",
         stated=app(*with_disk("nas"), csi_volume("nas", "ebs.csi.aws.com")),
     ),
+    "an unknown driver makes disks without a class": Row(
+        app(*with_disk(""), csi_volume("", "example.com/nas")),
+        "multi-attach",
+        "--set storage_classes=example.com/nas=shared",
+    ),
     "a container listens only on PORT": Row(
         app(workload(container=env(PORT="8080") | probed_on(9100, 9100))),
         "never-answers",

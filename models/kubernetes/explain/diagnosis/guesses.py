@@ -46,24 +46,27 @@ def _about_a_disk(c: Cluster, p: PodId, name: ClaimId) -> str:
     claim, held = c.scope.claims[name], c.claims[name]
     assert held.attached is not None
     assert held.volume is not None
-    if c.scope.volumes[held.volume].has_unknown_driver:
-        guess = f"{held.volume} is assumed to be a disk, because its CSI driver is unknown."
-        if claim.class_name == DEFAULT_CLASS_NAME:  # the volume has no class that a setting could name
-            return f"{guess} If all nodes can mount it at once, give it and its claim the mode ReadWriteMany."
-        return f"{guess} {_if_shared(claim)}"
+    if driver := c.scope.volumes[held.volume].unknown_driver:
+        stated_as = driver if claim.class_name == DEFAULT_CLASS_NAME else claim.class_name  # it may have no class
+        return f"{held.volume} is assumed to be a disk, because its CSI driver is unknown. {_if_shared(stated_as)}"
     if claim.guess is StorageGuess.NO_DEFAULT_CLASS:
         return _about_a_binding(claim)
     if claim.guess in (None, StorageGuess.NO_OTHER_VOLUME):  # another volume of the same class would be a disk, too
         return ""
     guess, spec = _assumed_to_make(claim, "network disks"), c.scope.template(p, c.pods[p].owner).spec
     if not c.machines[held.attached].up or may_repel_its_successor(spec):  # the pod could not follow a local disk
-        return f"{guess} {_if_shared(claim)}"
+        return f"{guess} {_if_shared(claim.class_name)}"
     usual = ", as in k3s, kind and minikube" if claim.class_name == DEFAULT_CLASS_NAME else ""
-    return f"{guess} If they are local{usual}, add {_option(claim, 'local')}. {_on_a_local_disk(c, p, claim)}"
+    return (
+        f"{guess} If they are local{usual}, add {_option(claim.class_name, 'local')}. {_on_a_local_disk(c, p, claim)}"
+    )
 
 
-def _if_shared(claim: ClaimScope) -> str:
-    return f"If all nodes can mount such a volume at once, add {_option(claim, 'shared')}."
+def _if_shared(name: str) -> str:
+    return (
+        f"If all nodes can mount such a volume, add {_option(name, 'shared')}. "
+        "Two pods may then use the same files at once."
+    )
 
 
 def _on_a_local_disk(c: Cluster, p: PodId, claim: ClaimScope) -> str:
@@ -91,8 +94,8 @@ def _about_a_place(c: Cluster, name: ClaimId) -> str:
         return ""  # only the allowedTopologies of its class confine it
     guess = _assumed_to_make(claim, "local disks" if reach == "node" else "disks that stay in one zone")
     if (home := c.claims[name].home) and volumes.is_used_on(c, name, home):  # a disk could not leave that pod
-        return f"{guess} {_if_shared(claim)}"
-    return f"{guess} If every node can attach them, add {_option(claim, 'network')}."
+        return f"{guess} {_if_shared(claim.class_name)}"
+    return f"{guess} If every node can attach them, add {_option(claim.class_name, 'network')}."
 
 
 def _about_a_binding(claim: ClaimScope) -> str:
@@ -101,7 +104,7 @@ def _about_a_binding(claim: ClaimScope) -> str:
     if claim.guess is StorageGuess.NO_DEFAULT_CLASS:
         return (
             f"The claims without a class {only} If the cluster has a default StorageClass, "
-            f"give the kind of its disks, as in {_option(claim, 'local')}."
+            f"give the kind of its disks, as in {_option(claim.class_name, 'local')}."
         )
     return (
         f"The claims of {_class_of(claim)} {only} If the cluster has others, add their manifests. "
@@ -119,8 +122,8 @@ def _class_of(claim: ClaimScope) -> str:
     return "the default StorageClass" if is_default else f"the StorageClass {claim.class_name}"
 
 
-def _option(claim: ClaimScope, kind: VolumeKind) -> str:
-    return f"--set {shlex.quote(f'storage_classes={claim.class_name}={kind}')}"
+def _option(name: str, kind: VolumeKind) -> str:
+    return f"--set {shlex.quote(f'storage_classes={name}={kind}')}"
 
 
 def _with_claims(found: Diagnosis, c: Cluster, claims: Iterable[ClaimId], guesses: Iterable[str]) -> Diagnosis:
