@@ -80,6 +80,33 @@ def test_a_lost_webhook_may_keep_pods_on_its_node(name: str) -> None:
     assert codes_of(ran) == ({KEPT} if refuted else set())
 
 
+@pytest.mark.parametrize(
+    ("resource", "label", "shown"),
+    [
+        ("nodes", "pool", "PROVED, but"),
+        ("*", "kubernetes.io/os", "PROVED, but"),
+        ("*", "app.kubernetes.io/name", "PROVED"),
+    ],
+)
+def test_a_selector_that_may_match_nodes_limits_the_proof(resource: str, label: str, shown: str) -> None:
+    """The model does not ask such a webhook about taints, so only one that is meant for other objects goes unnamed."""
+    hook = gate_on(resource, "UPDATE", objectSelector={"matchLabels": {label: "linux"}})
+
+    assert run_on("check --event=worker-lost --workers=2", ONE, workload(), hook).cell()["shown"] == shown
+
+
+def test_a_label_that_spares_the_nodes_stays_on_them() -> None:
+    """A group is searched on nodes without the labels that its pods do not read, but its webhook reads this one."""
+    objects = ONE, workload(), gate_on("*", "UPDATE", **without_label("skip"))
+
+    spared, guarded = (
+        run_on("check --event=worker-lost", *objects, nodes=[node(each, labels) for each in "ab"])
+        for labels in ({"skip": "yes"}, {})
+    )
+
+    assert (spared.code, codes_of(guarded)) == (0, {KEPT})
+
+
 EVERYTHING = gate_on("*", "*", objectSelector={"matchExpressions": [NOT_HERE | {"key": "app", "values": ["gate"]}]})
 TWICE = TAINTS | {"webhooks": [*TAINTS["webhooks"], TAINTS["webhooks"][0] | {"name": "other.example.com"}]}
 
@@ -94,7 +121,9 @@ def test_narrower_rules_are_proved(hook: Object) -> None:
 
 
 @pytest.mark.parametrize(
-    "hook", [gate_on("pods", "DELETE", **ONLY_WEB), gate_on("nodes", "UPDATE")], ids=["DELETE", "nodes"]
+    "hook",
+    [gate_on("pods", "DELETE", **ONLY_WEB), gate_on("nodes", "UPDATE"), gate_on("nodes/*", "UPDATE")],
+    ids=["DELETE", "nodes", "nodes/*"],
 )
 def test_no_fix_takes_away_the_purpose_of_a_rule(hook: Object) -> None:
     """A rule that exists for the refused request gets no patch."""
@@ -161,6 +190,7 @@ def test_no_node_lifts_a_quota(on_three_nodes: list[str], pods: int, code: int) 
     )
 
     assert ran.code == code
+    assert all("autoscaler's maximum" in each["title"] for each in ran.data["diagnostics"] if each["level"] == "error")
 
 
 def test_a_further_node_may_help_a_pending_pod(on_three_nodes: list[str]) -> None:

@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from collections.abc import Iterator, Sequence
+from collections.abc import Iterator, Mapping, Sequence
 from textwrap import dedent
 
 from attrs import evolve
@@ -24,6 +24,7 @@ from clusterproof.checker.reports.diagnostics.findings import (
 )
 from clusterproof.checker.reports.diagnostics.guessed_sources import guesses_about_sources
 from clusterproof.checker.reports.terminal.layout import Terminal, wrapped
+from clusterproof.checker.request.request import AUTOSCALED
 from clusterproof.checker.results.cell import COMBINED
 from clusterproof.checker.results.codes import CODES, UNKNOWN_CAUSE
 from clusterproof.checker.results.diff import Diff
@@ -110,11 +111,18 @@ def _title(finding: Finding, answers: Sequence[Answer], code: str) -> str:
     objects = some_of(dict.fromkeys(each.about for each in answers) if events else finding.objects)
     if events:
         objects += f", after {series(events, 'or')}" if finding.traces[0].events else ", even without an event"
+    if events and all(_settings_of(each).get(AUTOSCALED) == "max" for each in finding.traces):
+        objects += ", at the autoscaler's maximum"
     if code and events:
         return f"{CODES[code].summary}: {objects}."
     names = dict.fromkeys(each.property_name for each in finding.traces)
     refuted = f"{series(names)} {'is' if len(names) == 1 else 'are'} REFUTED"
     return f"{refuted} for {objects}." if objects else f"{refuted}."
+
+
+def _settings_of(trace: Trace) -> Mapping[str, str]:
+    settings: Mapping[str, str] = trace.run.get("request", {}).get("settings", {})
+    return settings
 
 
 def _causes(finding: Finding, *, is_explained: bool) -> Iterator[tuple[str, list[str]]]:

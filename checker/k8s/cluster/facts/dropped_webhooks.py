@@ -4,7 +4,10 @@ The model asks a webhook only about new objects, deleted pods and one taint, and
 called and which pods answer. Anything else that a webhook with failurePolicy Fail may see is a fact.
 """
 
+import re
 from collections.abc import Iterator, Sequence
+
+from attrs import evolve
 
 from clusterproof.checker.k8s.cluster.facts.dependencies.blocks import policy_against_webhook
 from clusterproof.checker.k8s.cluster.facts.dependencies.checks import merged_manifests
@@ -24,7 +27,9 @@ from clusterproof.models.kubernetes.decisions.webhooks import (
     VITAL,
     AdmissionRequest,
     Attributes,
+    guards_nodes,
     may_call_hook,
+    names_nodes,
     writes_of,
 )
 from clusterproof.models.kubernetes.manifests.pod_specs import pod_origins
@@ -35,6 +40,7 @@ from clusterproof.wording import listed
 
 MAX_RESOURCES = 3
 _OF_NODES = (*NODES, AdmissionRequest(operation="UPDATE", group="", resource="nodes/status"))
+_LABEL_OF_NODES = re.compile(r"((beta|node|node-role|topology)\.)?kubernetes\.io/")
 _TOKEN = AdmissionRequest(operation="CREATE", group="", resource="serviceaccounts/token")
 """A kubelet asks for one before it starts a pod."""
 _OF_DISKS = (
@@ -56,15 +62,25 @@ def dropped_webhooks(applied: Sequence[api.Manifests]) -> Iterator[Fact]:
     everything, sent = merged_manifests(applied), [*_requests(applied)]
     for configuration in configurations:
         for webhook in (each for each in configuration.webhooks if each.failure_policy == "Fail"):
-            seen = [each.request for each in sent if may_call_hook(webhook, each) is not False]
+            seen = [each.request for each in sent if _may_see(webhook, each)]
             why = _why_not_followed(webhook, everything) if seen else None
             asked = () if why else REQUESTS.values()
             if resources := dict.fromkeys(each.resource for each in seen if each not in asked):
+                changes = "other changes" if guards_nodes(webhook) and not why else "changes"  # than the taint
                 why = why or "even while the webhook is down"
-                assumed = f"allow all changes to {listed(resources, MAX_RESOURCES)}, {why}"
+                assumed = f"allow all {changes} to {listed(resources, MAX_RESOURCES)}, {why}"
                 about = Ref.to(configuration)
                 yield Fact(FactKind.DROPPED_WEBHOOK, about, assumed, configuration.source, is_cluster_wide=True)
                 break
+
+
+def _may_see(webhook: Webhook, sent: Attributes) -> bool:
+    """The labels of Nodes are unknown here. A selector may match them if it, or a rule, seems to be meant for Nodes."""
+    selector = webhook.object_selector
+    keys = *selector.match_labels, *(each.key for each in selector.match_expressions)
+    if sent.request in _OF_NODES and (any(map(names_nodes, webhook.rules)) or any(map(_LABEL_OF_NODES.match, keys))):
+        webhook = evolve(webhook, object_selector=api.LabelSelector())
+    return may_call_hook(webhook, sent) is not False
 
 
 def _why_not_followed(webhook: Webhook, manifests: api.Manifests) -> str | None:

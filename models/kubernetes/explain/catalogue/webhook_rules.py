@@ -11,7 +11,7 @@ import attrs
 
 from clusterproof.models.kubernetes.api.admission import WebhookRule
 from clusterproof.models.kubernetes.api.refs import Ref
-from clusterproof.models.kubernetes.decisions.webhooks import CORDON, DELETE, rule_matches
+from clusterproof.models.kubernetes.decisions.webhooks import CORDON, DELETE, names_nodes, rule_matches
 from clusterproof.models.kubernetes.explain.catalogue.fix import Fix, Yaml, head_of, object_fix
 from clusterproof.models.kubernetes.state.admission_scope import WebhookScope
 
@@ -34,7 +34,7 @@ def spare_lost_nodes(webhooks: Sequence[WebhookScope]) -> Fix | None:
     """
     rules = [rule for each in webhooks for rule in each.webhook.rules]
     for_nodes, for_deletions = [*filter(_matches_nodes, rules)], [each for each in rules if rule_matches(each, DELETE)]
-    if any(each.scope == "Cluster" or "nodes" in each.resources for each in for_nodes):
+    if any(each.scope == "Cluster" or names_nodes(each) for each in for_nodes):
         return None
     if any(each.operations == (DELETE.operation,) for each in for_deletions):
         return None
