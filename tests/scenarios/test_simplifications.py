@@ -231,7 +231,12 @@ PAIRS = {
         (workload(pod=apart(key=REGION)), REFUTED),
         workload(pod=apart(key=REGION), strategy=RECREATE),
     ),
-    "an unknown topology key": ("rollout", [], (workload(pod=apart(key="rack")), BUT), workload(pod=apart())),
+    "an unknown topology key": (
+        "rollout",
+        [],
+        (workload(pod=apart(key="rack")), BUT),
+        workload(pod=apart(), replicas=2, strategy={"type": "Recreate"}),
+    ),
     "the label of the control plane": (
         "control-plane-away",
         [],

@@ -49,8 +49,9 @@ from clusterproof.checker.reports.terminal.output import NOT_WRITTEN, is_written
 from clusterproof.checker.reports.terminal.progress import ProgressLine
 from clusterproof.checker.reports.terminal.workflow_log import is_github
 from clusterproof.checker.request.errors import UsageError
+from clusterproof.checker.request.merging import parse_settings
 from clusterproof.checker.request.omissions import unit_rows
-from clusterproof.checker.request.request import ALL_EVENTS, DrillChoice, Request, is_number, parse_settings
+from clusterproof.checker.request.request import ALL_EVENTS, DrillChoice, Request, is_number
 
 if TYPE_CHECKING:
     from clusterproof.checker.render.html.document import Document

@@ -21,8 +21,9 @@ from clusterproof.checker.reports.files.explained_prefix import write_explained_
 from clusterproof.checker.reports.terminal.layout import Terminal
 from clusterproof.checker.reports.terminal.output import NOT_WRITTEN, not_written
 from clusterproof.checker.request.errors import UsageError
+from clusterproof.checker.request.merging import parse_settings
 from clusterproof.checker.request.python_targets import load_object
-from clusterproof.checker.request.request import Request, parse_bounds, parse_settings
+from clusterproof.checker.request.request import Request, parse_bounds
 from clusterproof.checker.request.subject import Subject
 
 COLUMN = 14

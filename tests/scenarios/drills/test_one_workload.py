@@ -103,7 +103,7 @@ def test_what_ends_a_permanent_outage(event: str, count: int, objects: Any, acti
 
     cell = found.cell(*found.rows)
     assert (found.code, cell["outcome"], cell["action"].partition(" (")[0]) == (1, "never", action)
-    assert f"down until you {action}" in found.said
+    assert f"down until you {action.replace('delete the Node', 'power off and delete the Node')}" in found.said
 
 
 @pytest.mark.slow

@@ -332,13 +332,14 @@ def test_the_storage_class_of_an_operator_s_object(name: str, remedy: str) -> No
     ("source", "is_left"), [({"hostPath": {"path": "/d"}}, True), ({"nfs": {"server": "n"}}, False)]
 )
 def test_a_host_path_behind_a_claim_stays_behind(source: dict[str, object], *, is_left: bool) -> None:
-    """The report says so, and an earlier eviction is then only a question."""
+    """The report says so, and an earlier eviction names what it may cost the data on either volume."""
     volume = thing("PersistentVolume", "v", spec={"accessModes": ONE_NODE, "capacity": {"storage": "1Gi"}, **source})
 
     found = drill("worker-lost", app("db", pod=mounts("data"), strategy=RECREATE), disk(), volume)
 
     assert ("db can run on another node, although its data stays behind" in found.said) == is_left
-    assert found.kinds("questions" if is_left else "changes") == ["leave-lost-nodes-early"]
+    assert found.kinds("questions") == ["leave-lost-nodes-early"]
+    assert ("lose the data" in str(found.fixes["leave-lost-nodes-early"])) == is_left
 
 
 @pytest.mark.parametrize(

@@ -13,7 +13,8 @@ from clusterproof.checker.cli.arguments import parse, request_of
 from clusterproof.checker.render.itf import TraceFileError
 from clusterproof.checker.request.command_lines import command_of
 from clusterproof.checker.request.errors import UsageError
-from clusterproof.checker.request.request import ActionChoice, FaultChoice, Request, merged
+from clusterproof.checker.request.merging import merged
+from clusterproof.checker.request.request import ActionChoice, FaultChoice, Request
 
 NAMES = st.from_regex(r"[a-z]{1,8}(-[a-z]{1,8})?", fullmatch=True)
 BUDGETS = st.one_of(st.integers(0, 99), st.just("unbounded"))

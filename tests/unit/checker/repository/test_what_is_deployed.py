@@ -174,7 +174,7 @@ def test_a_folder_that_is_a_chart_is_no_guess(files, guessed):
 
 
 def test_dhall_is_noticed():
-    """Alone, it is a part that was not read. Beside manifests, which may be its output, it is a warning."""
+    """Alone, it is a part that was not read, and beside manifests, which may be its output, it is a warning."""
     program = {"deploy/web.dhall": "let k8s = ./k8s.dhall in k8s.Deployment::{ metadata = meta }"}
 
     assert omitted(read(program)) == [("Dhall program", "deploy", "other tool")]

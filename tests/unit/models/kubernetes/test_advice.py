@@ -230,6 +230,7 @@ ADVICE = {
     "the rollout of a DaemonSet with a lost worker": Advice(
         (daemon_set(),),
         "Set spec.updateStrategy.rollingUpdate.maxUnavailable to 2 or more. "
+        "Once the nodes are back, each rollout stops that many pods at once. "
         "Alternatively, run kubectl delete node kind-worker, but only when the machine is permanently off.",
         (daemon_set(spec="updateStrategy: {rollingUpdate: {maxUnavailable: 2}}"),),
         {**LOST, "rollouts": 1, "actions": {"rollout-daemon-set": 1}},

@@ -58,7 +58,7 @@ def test_many_replicas_are_read_but_not_checked(kind: str) -> None:
     text = deployment("a", 2**31 - 1).replace("Deployment", kind)
 
     assert load_document_texts([("web.yaml", text)]).written
-    assert refused(text).startswith("web.yaml:5: spec.replicas: is 2147483647, and at most 250 can be checked; write")
+    assert refused(text).startswith("web.yaml:5: spec.replicas: is 2147483647, and at most 250 can be checked; try")
 
 
 def test_pools_of_all_owners_are_counted_together() -> None:
