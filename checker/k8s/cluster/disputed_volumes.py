@@ -50,6 +50,8 @@ def without_disputed_volumes(inputs: Inputs) -> Inputs:
 def _disputed_copies(manifests: api.Manifests) -> Iterator[PersistentVolume]:
     """Equal copies are no error, and neither is a manifest that replaces the volume of a dump."""
     names = {each.name for each in manifests.errors if each.kind == VOLUME}
+    if not names:
+        return
     for used in (each for each in manifests.written if each.kind == VOLUME and each.metadata.name in names):
         for copy in (used, *used.namesakes) if used.namesakes else ():
             yield from load_resources([Resource(copy.node, copy.source.file)], {}, {}).persistent_volumes
