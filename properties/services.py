@@ -8,14 +8,14 @@ from __future__ import annotations
 from clusterproof import Claims, StepInfo, always, always_eventually, claim, eventually_always, step
 from clusterproof.equal_names import ignores_names
 from clusterproof.models.kubernetes.components.endpoints import entry_ports, is_answered, live_endpoints, port_targets
+from clusterproof.models.kubernetes.components.faults import SLOW_REPAIRS
 from clusterproof.models.kubernetes.components.wanted_pods import is_wanted
 from clusterproof.models.kubernetes.decisions.service_ports import Target
 from clusterproof.models.kubernetes.setup.initial.settled_services import is_settled
 from clusterproof.models.kubernetes.state import Cluster, ContainerState, EndpointCondition
 from clusterproof.models.kubernetes.state.names import EntryServiceId, PodId, ServiceId
 
-REPAIRS = ("control-plane-repair", "reboot", "link-repair", "application-repair")
-"""The components whose steps take some time, although the clock does not say how much."""
+REPAIRS = tuple(each.name for each in SLOW_REPAIRS)
 
 
 def _answers(c: Cluster, s: ServiceId) -> Claims:

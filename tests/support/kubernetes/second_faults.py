@@ -69,7 +69,7 @@ class _ContainerSteps:
 
     def note(self, row: str, steps: list[Step]) -> None:
         """Add the steps of a row."""
-        if self._reduced._is_true(is_serving, (), row, "is_serving"):
+        if self._reduced.is_true(is_serving, (), row):
             return
         for step in steps:
             for slots in self._of_pod:
