@@ -8,7 +8,7 @@ import pytest
 from hypothesis import strategies as st
 from support.harness.effort import for_drawn, minimum
 from support.kubernetes.builder import as_text, workload
-from support.kubernetes.recovery import proof_of
+from support.kubernetes.recovery import TooLargeError, proof_of
 from support.kubernetes.second_faults import (
     CRASH,
     INVARIANTS,
@@ -17,7 +17,6 @@ from support.kubernetes.second_faults import (
     OUTAGE,
     PARTITION,
     REBOOT,
-    TooLargeError,
     compared,
     drawn_system,
     system_under,

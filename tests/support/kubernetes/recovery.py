@@ -32,11 +32,11 @@ MAX_STATES, MAX_PAIRS = 3_000, 100
 
 
 def systems_of(
-    cluster: SmallCluster, starts: Iterable[str] = (), faults: Mapping[str, int] | None = None
+    cluster: SmallCluster, starts: Iterable[str] = (), faults: Mapping[str, int] | None = None, **asked: object
 ) -> Iterator[System]:
     """Yield the system of each search, with all workloads in one group. starts: the faults and commands; or all."""
-    events = [*EVENTS_OF_ALL]
-    source = source_of(system_from(manifests=cluster.text(), events=events, faults=faults, settings=cluster.settings))
+    asked = {"events": [*EVENTS_OF_ALL], "faults": faults, "settings": cluster.settings} | asked
+    source = source_of(system_from(manifests=cluster.text(), **asked))
     source = attrs.evolve(source, request=attrs.evolve(source.request, sliced=False))
     plan = EventPlan.of(source.subject(source.preparation()))
     for group in plan.groups:
@@ -44,17 +44,24 @@ def systems_of(
             yield plan.subject_for(plan.request_for(group, [question]), Preparation(bounds=Bounds())).system
 
 
-class _Unstopped(DepthFirst):
+class TooLargeError(Exception):
+    """A search or a comparison has used up its states."""
+
+
+class Unstopped(DepthFirst):
+    """A search that goes on although every property has failed."""
+
     def _poll(self, watchdog: Watchdog) -> None:
-        """Go on although every property has failed."""
+        if (limit := watchdog.options.bounds.states) is not None and len(self.seen) > limit:
+            raise TooLargeError
 
 
-def proof_of(system: System) -> DepthFirst:
-    """Return the finished search. Raises DeclinedError."""
+def proof_of(system: System, max_states: int | None = None) -> DepthFirst:
+    """Return the finished search. Raises DeclinedError and TooLargeError."""
     compiled = Compiled(system)
     properties = Obligations.of(compiled, None).open
-    search = _Unstopped(compiled, declarations(compiled, properties), properties)
-    search.run(Watchdog(Options(), []))
+    search = Unstopped(compiled, declarations(compiled, properties), properties)
+    search.run(Watchdog(Options().bounded(states=max_states), []))
     return search
 
 
@@ -115,17 +122,13 @@ def compared(search: DepthFirst, max_states: int = MAX_STATES, *, with_reports: 
         found.is_complete = len(is_on_path) < max_states
     _compare_keys(search, rows, found)
     if not found.mistakes:
-        with suppress(_TooLargeError):
+        with suppress(TooLargeError):
             _compare_first_steps(search, found, max_states)
     try:
         RandomRuns(search, lambda: None).take()  # they write all fields, and begin in an empty cluster
     except (DeclinedError, MissedStartError) as miss:
         found.mistakes["random run"] = [repr(miss)]
     return found
-
-
-class _TooLargeError(Exception):
-    """The comparison has used up its states."""
 
 
 def _compare_first_steps(search: DepthFirst, found: Comparison, max_states: int) -> None:
@@ -139,7 +142,7 @@ def _compare_first_steps(search: DepthFirst, found: Comparison, max_states: int)
     def rests_from(row: str, path: list[str]) -> int:
         if (key := reduced.key(row)) not in known:
             if len(known) > max_states:
-                raise _TooLargeError
+                raise TooLargeError
             steps = [each for each in system.steps(row).steps if each.row != row]
             rests = rests_after(steps, path)
             if rests != rests_after(first := reduced.steps(row), path):

@@ -7,7 +7,7 @@ from operator import or_
 
 import attrs
 from attrs import Factory, define
-from support.kubernetes.recovery import systems_of
+from support.kubernetes.recovery import TooLargeError, systems_of
 from support.kubernetes.small_clusters import SmallCluster, cluster_for_two_faults
 
 from clusterproof import System
@@ -49,10 +49,6 @@ def drawn_system(chance: random.Random) -> tuple[str, System]:
     if event is None:
         return description, system_under(cluster, of_worker, second)
     return description, system_of_event(cluster, event, second if event == of_worker else of_worker)
-
-
-class TooLargeError(Exception):
-    """The search in all orders has used up its states."""
 
 
 class _ContainerSteps:

@@ -94,6 +94,8 @@ NEEDS = {
     "api": "kubernetes: readiness",
 }
 OTHERS = ("common-budget", "published", "headless")
+COMMON_SERVICE = "common-service"
+"""A workload with this word has no Service of its own. The Service `all` then selects every workload."""
 
 
 @frozen
@@ -114,6 +116,8 @@ class SmallCluster:
             found.append(builder.disk("common"))
         if "common-budget" in words:
             found.append(builder.budget("all", EVERYONE))
+        if COMMON_SERVICE in words:
+            found.append(_service("all", words, selector=EVERYONE))
         return builder.as_text(*found, *self.more)
 
 
@@ -128,7 +132,7 @@ def _features(kind: str) -> list[str]:
 
 def _objects(name: str, description: str) -> Iterator[Object]:
     kind, replicas, *words = description.split()
-    assert set(words) <= {*_features(kind), *AFFINITIES, *PRIORITIES}
+    assert set(words) <= {*_features(kind), *AFFINITIES, *PRIORITIES, COMMON_SERVICE}
 
     def merged(table: Mapping[str, Object]) -> Object:
         return {key: value for word in words for key, value in table.get(word, {}).items()}
@@ -141,10 +145,15 @@ def _objects(name: str, description: str) -> Iterator[Object]:
         spec["marks"] = builder.said(needs=needs[0])
     pod = merged(OF_PODS | AFFINITIES | PRIORITIES)
     yield builder.workload(name, merged(OF_CONTAINERS), labels=EVERYONE, pod=pod, **spec)
-    address = {"clusterIP": "None"} if "headless" in words else {}
-    yield builder.service(name, publishNotReadyAddresses="published" in words, **address)
+    if COMMON_SERVICE not in words:
+        yield _service(name, words)
     if rules := [BUDGETS[word] for word in words if word in BUDGETS]:
         yield builder.budget(name, **rules[0])
+
+
+def _service(name: str, words: list[str], **spec: Any) -> Object:
+    address = {"clusterIP": "None"} if "headless" in words else {}
+    return builder.service(name, publishNotReadyAddresses="published" in words, **address, **spec)
 
 
 _SIZES = ([2], [2], [1, 1], [1, 1], [1], [2, 1], [3])
@@ -223,3 +232,40 @@ def cluster_for_two_faults(chance: Random, *, worker_returns: bool) -> SmallClus
         workloads.append(" ".join([kind, str(size), *dict.fromkeys(valid)]))
     nodes = chance.choice([{"workers": 2}] * 4 + [{"workers": 1}] * 2 + [{"workers": 3}, {"workers": 3, "zones": 2}])
     return small(*workloads, **nodes)
+
+
+_BESIDE_SERVICES = (
+    *(
+        "pause",
+        "pause",
+        "pause",
+        "budget",
+        "budget",
+        "half",
+        "lenient",
+        "apart",
+        "spread",
+        "port",
+        "no-probe",
+        "startup",
+    ),
+    *("init", "sidecar", "no-grace", "impatient", "published", "headless"),
+)
+
+
+def cluster_for_services(chance: Random, start: str, *, shares_service: bool) -> SmallCluster:
+    """Draw up to three pods, which mostly keep their Service answering under the event that begins with an action."""
+    sizes = chance.choice([[1, 1]] * 5 + [[2, 1]] if shares_service else [[2]] * 4 + [[1], [3]])
+    needs_two_workers = start == "drain" or "node" in start
+    link = [COMMON_SERVICE] if shares_service else []
+    if needs_two_workers and chance.random() < 0.8:
+        link.append("apart")
+    workloads = []
+    for size in sizes:
+        kind = chance.choice(("deployment", "deployment", "deployment", *KINDS))
+        likely = [word for word in OF_SPECS[kind] if word not in ("deadline", "disk") and chance.random() < 0.2]
+        words = [*chance.sample(_BESIDE_SERVICES, chance.randrange(4)), *likely, *link]
+        valid = (word for word in words if word != "pause" or "no-grace" not in words)
+        workloads.append(" ".join([kind, str(size), *dict.fromkeys(valid)]))
+    are_apart = not {"apart", "port"}.isdisjoint(" ".join(workloads).split())
+    return small(*workloads, workers=2 if needs_two_workers or are_apart else chance.choice((1, 1, 1, 2)))
