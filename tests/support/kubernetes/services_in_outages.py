@@ -1,4 +1,4 @@
-"""Compares the proof of `service-available` with searches that take every step, and write every report, in all orders."""
+"""Compares the proof of `service-available` with searches that take steps and write reports in all orders."""
 
 import random
 from collections.abc import Iterator
