@@ -55,6 +55,10 @@ class Moment:
     """Whether it is the last moment of a run that does not recover by itself."""
     cause: str = ""
     """Why it lasts for ever, apart from the causes of single pods."""
+    routed: tuple[str, ...] = ()
+    """The pods to which `Outage.routes` lead."""
+    unrouted: tuple[str, ...] = ()
+    """The ready pods to which they do not lead yet."""
 
 
 @frozen(kw_only=True)
@@ -83,6 +87,8 @@ class Outage:
     """The user's components that take steps, and the built-in ones that the blame names."""
     blame: tuple[str, ...] = ()
     """With own code, `Why.blame` with the names of these pods."""
+    routes: str = ""
+    """If an outage of the control plane freezes stale routes, their name, such as "rules on worker-1"."""
 
     @property
     def lanes(self) -> tuple[str, ...]:

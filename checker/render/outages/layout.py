@@ -27,7 +27,7 @@ from clusterproof.checker.render.drawing.shapes import (
 from clusterproof.checker.render.escape import printable
 from clusterproof.checker.render.outages.text import how_long, outage_title, time_of
 from clusterproof.checker.results.outage import Moment, Outage, PodCell, PodStatus
-from clusterproof.wording import series
+from clusterproof.wording import series, some_of
 
 EVENT_COLOURS = (BLUE, "#7c3aad", "#a65b00", "#00707a")
 POD_COLOURS: Mapping[PodStatus, tuple[str, str]] = {
@@ -39,8 +39,10 @@ POD_COLOURS: Mapping[PodStatus, tuple[str, str]] = {
 }
 """The fill and the ink of a pod; for any other status, `BROKEN`."""
 BROKEN = ("#52606d", WHITE)
+LACKING = ("#f9d2d2", RED)
 
 MIN_WIDTH = 760
+MAX_ROUTED = 3
 MAX_COLUMN, MIN_COLUMN = 184, 116
 MIN_HEADINGS, MAX_HEADINGS = 136, 260
 MARGIN = 28
@@ -81,6 +83,16 @@ def _availability_cell(outage: Outage, moment: Moment) -> _Cell:
         return _Cell("up", *POD_COLOURS[PodStatus.READY])
     is_leaving = any(each.status is PodStatus.TERMINATING for each in moment.pods)
     return _Cell("still answers" if is_leaving else "too few ready", *POD_COLOURS[PodStatus.STARTING])
+
+
+def _routes_cell(moment: Moment) -> _Cell:
+    routed, unrouted = (printable(some_of(each, MAX_ROUTED)) for each in (moment.routed, moment.unrouted))
+    if not unrouted:
+        return _Cell(routed or "none")
+    colours = LACKING if moment.is_down else POD_COLOURS[PodStatus.STARTING]
+    if not routed:
+        return _Cell(f"do not lead to {unrouted}", *colours)
+    return _Cell(f"still lead to {routed}", *colours, f", not to {unrouted}")
 
 
 def _pod_cell(pod: PodCell) -> _Cell:
@@ -263,10 +275,12 @@ class _Canvas:
         counts = []
         for moment in outage.moments:
             if moment.ready < outage.needed:
-                counts.append(_Cell(str(moment.ready), "#f9d2d2", RED, f" (needs {outage.needed})"))
+                counts.append(_Cell(str(moment.ready), *LACKING, f" (needs {outage.needed})"))
             else:
                 counts.append(_Cell(str(moment.ready)))
         self._bar("ready pods", counts)
+        if outage.routes:
+            self._bar(printable(outage.routes), map(_routes_cell, outage.moments))
         self._bar("availability", (_availability_cell(outage, each) for each in outage.moments))
 
     def _shade_outage(self, top: float) -> None:

@@ -6,6 +6,7 @@ from clusterproof.checker.render.itf_reading import Reader, TraceFileError
 from clusterproof.checker.results.outage import Moment, Outage, PodCell, PodStatus
 
 OPTIONAL = ("claim", "cause", "is_in_loop", "is_for_ever", "is_deadlock", "components", "blame")
+OPTIONAL += ("routes", "routed", "unrouted")
 """The fields that earlier releases did not write."""
 
 

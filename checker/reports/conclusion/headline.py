@@ -10,6 +10,7 @@ from clusterproof.checker.reports.conclusion.reason import OF_STRICT, Reason
 from clusterproof.checker.reports.conclusion.report_data import ReportData
 from clusterproof.checker.reports.diagnostics.diagnostic import Diagnostic, Level
 from clusterproof.checker.request.omissions import unread_count
+from clusterproof.checker.request.request import FaultChoice, times
 from clusterproof.checker.results.cell import COMBINED, LIMITED, NONE_FOUND, NOT_ASKED, SIMULATED, UNCHANGED, EventCell
 from clusterproof.event_names import shown_event
 from clusterproof.wording import counted, paragraph, series
@@ -35,6 +36,8 @@ def first_line(outcome: ReportData, diagnostics: Sequence[Diagnostic]) -> str:
         word += f" {', '.join(qualifiers)}"
     if events := _events(outcome):
         text += f", under {series(events) if len(events) <= MAX_EVENTS else counted(len(events), 'event')}"
+        if faults := added_faults(outcome):
+            text += f"{',' if events[1:] else ''} with {faults}"
     text += f", compared with {outcome.since}" if outcome.since else ""
     part = f"This is only part {outcome.subject.part} of the check" if outcome.subject.part else ""
     return paragraph(filter(None, (f"{word}: {text}", part, unread_count(outcome.omitted))))
@@ -70,6 +73,24 @@ def _asked_cells(outcome: ReportData) -> list[EventCell]:
 
 def _events(outcome: ReportData) -> list[str]:
     return [*dict.fromkeys(shown_event(each.event) for each in _asked_cells(outcome) if each.event != COMBINED)]
+
+
+def added_faults(outcome: ReportData) -> str:
+    """The faults that the user has added to each event, as words that follow "with"; empty without any."""
+    faults = {name: each for name, each in outcome.subject.request.faults.items() if each.budget}
+    if len(faults) > MAX_EVENTS:
+        return counted(len(faults), "further fault")
+    return series([_fault_words(name, each) for name, each in faults.items()]) if faults else ""
+
+
+def _fault_words(name: str, fault: FaultChoice) -> str:
+    from clusterproof.checker.k8s.recovery.questions import OUTAGE  # loads the model
+
+    if name != OUTAGE:
+        return f"the fault {name}" if fault.budget == 1 else f"the fault {name} {times(fault.in_language)}"
+    if fault.budget == 1:
+        return "an outage of the control plane"
+    return f"{'any number of' if fault.budget == 'unbounded' else fault.budget} outages of the control plane"
 
 
 def tally(outcome: ReportData) -> str:

@@ -6,6 +6,7 @@ from collections.abc import Iterator, Sequence
 from typing import NamedTuple
 
 from clusterproof.checker.reports.conclusion.answers import all_findings
+from clusterproof.checker.reports.conclusion.headline import added_faults
 from clusterproof.checker.reports.conclusion.report_data import ReportData
 from clusterproof.checker.reports.terminal.proof_basis import merged_limits
 from clusterproof.checker.reports.terminal.table_layout import GAP, table_lines
@@ -88,11 +89,13 @@ def meaning(outcome: ReportData) -> str:
     claim = " and ".join(filter(None, ["" if subject.omits_recovery else "the pods come back", named]))
     if outcome.result.coverage is not None:
         return f'Random runs tested whether {claim}. The result "{NONE_FOUND}" is not a proof.'
+    faults = added_faults(outcome)
+    also = f", alone or together with {faults}" if faults else ""
     if all(each.word not in (Verdict.PROVED.value, LIMITED) for each in outcome.result.cells):
-        return f"The table shows whether {claim} after one event."
+        return f"The table shows whether {claim} after one event{f' with {faults}' if faults else ''}."
     if subject.omits_recovery:
-        return f"PROVED means only that {claim} if one event happens. Full recovery was not checked."
-    return f"PROVED means that {claim} after one event."
+        return f"PROVED means only that {claim} if one event happens{also}. Full recovery was not checked."
+    return f"PROVED means that {claim} after one event{also}."
 
 
 def qualifications(outcome: ReportData) -> Iterator[tuple[str, list[str]]]:

@@ -92,6 +92,11 @@ class Recording:
         if evicted and {*before.ready} - {*now.ready} <= {before.names.get(p) for p in evicted}:
             self.snapshots[-1] = attrs.evolve(now, is_eviction=True)
 
+    def name_at(self, at: int, p: PodId) -> str:
+        """The name of a pod in a snapshot. A pod that is gone has its last name, because routes may outlast it."""
+        earlier = (each.names[p] for each in reversed(self.snapshots[: at + 1]) if p in each.names)
+        return next(earlier, self._short_names[p])
+
     def go_on(self) -> None:
         """Add the instants that follow without further faults and repairs, until the Service answers."""
         last = self.snapshots[-1]

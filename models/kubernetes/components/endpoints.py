@@ -141,7 +141,7 @@ def _is_answered(c: Cluster, s: ServiceId, port: int) -> bool:
     """Whether one port answers. It reads as few slots as possible, so that a check evaluates it for fewer states."""
     service = c.scope.services[s]
     if service.cluster_ip == "None":
-        return any(answers(c, p, s, port) for p in _ready_endpoints(c, s))
+        return any(answers(c, p, s, port) for p in ready_endpoints(c, s))
     nodes = [n for n in c.scope.nodes_with_rules(s) if c.machines[n].up]
     if "Local" in (service.internal_traffic_policy, service.external_traffic_policy):
         return any(_answers_from(c, n, s, port) for n in nodes)
@@ -226,13 +226,14 @@ def _routes(c: Cluster, s: ServiceId) -> list[Sequence[PodId]]:
     """
     service = c.scope.services[s]
     if service.cluster_ip == "None":
-        return [_ready_endpoints(c, s)]
+        return [ready_endpoints(c, s)]
     routes: list[Sequence[PodId]] = [
         tuple(c.proxies[n].rules[s]) for n in c.scope.nodes_with_rules(s) if c.machines[n].up
     ]
     only_outside = service.external_traffic_policy == "Local" and service.internal_traffic_policy != "Local"
-    return [*routes, _ready_endpoints(c, s)] if only_outside else routes
+    return [*routes, ready_endpoints(c, s)] if only_outside else routes
 
 
-def _ready_endpoints(c: Cluster, s: ServiceId) -> tuple[PodId, ...]:
+def ready_endpoints(c: Cluster, s: ServiceId) -> tuple[PodId, ...]:
+    """The pods that the EndpointSlice of a Service lists as ready."""
     return tuple(p for p, endpoint in c.services[s].endpoints.items() if endpoint.condition.conditions.ready)

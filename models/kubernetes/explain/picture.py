@@ -13,6 +13,7 @@ import attrs
 from clusterproof.data_classes import frozen
 from clusterproof.models.kubernetes.components import apiserver, node_objects
 from clusterproof.models.kubernetes.components.endpoints import Availability, availability, listens
+from clusterproof.models.kubernetes.explain.diagnosis.routes import Routes, frozen_routes
 from clusterproof.models.kubernetes.kubectl.api_objects.daemon_sets import daemon_sets
 from clusterproof.models.kubernetes.kubectl.api_objects.deployments import deployments
 from clusterproof.models.kubernetes.kubectl.api_objects.instant import Instant
@@ -23,7 +24,7 @@ from clusterproof.models.kubernetes.kubectl.printers.kinds import DAEMON_SET, DE
 from clusterproof.models.kubernetes.kubectl.printers.table import Options
 from clusterproof.models.kubernetes.state import Cluster, ConditionStatus, ContainerState, Machine, PodPhase
 from clusterproof.models.kubernetes.state.names import NodeId, PodId, pod_name
-from clusterproof.wording import counted
+from clusterproof.wording import counted, some_of
 
 Grade = Literal["good", "waiting", "bad"]
 
@@ -78,10 +79,18 @@ def _services(c: Cluster, *, answers: bool) -> Iterator[PictureItem]:
     for s, service in c.services.items():
         if service.exists:
             really, grade = _REQUESTS[availability(c, s)]
+            if stale := frozen_routes(c, s):
+                really += f": {_stale_route(c, stale)}"
             ready = sum(endpoint.condition.conditions.ready for endpoint in service.endpoints.values())
             reported = counted(ready, "ready endpoint") if answers else NO_ANSWER
             unnoticed = answers and grade == "bad" and ready > 0
             yield PictureItem(name=s, really=really, reported=reported, grade=grade, unnoticed=unnoticed)
+
+
+def _stale_route(c: Cluster, stale: Routes) -> str:
+    routes = "the endpoints" if stale.node is None else f"the rules on {stale.node}"
+    old, new = (some_of([pod_name(p) for p in each]) for each in (stale.pods(c), stale.missing(c)))
+    return f"{routes} still lead to {old}, and not to {new}" if old else f"{routes} do not lead to {new}"
 
 
 def _workloads(instant: Instant, *, answers: bool) -> Iterator[PictureItem]:

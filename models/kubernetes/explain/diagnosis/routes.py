@@ -4,12 +4,64 @@ from __future__ import annotations
 
 from collections.abc import Collection
 
-from clusterproof.models.kubernetes.components.endpoints import answers, entry_ports, listens, really_ready
+from clusterproof.data_classes import frozen
+from clusterproof.models.kubernetes.components import apiserver
+from clusterproof.models.kubernetes.components.endpoints import (
+    answers,
+    entry_ports,
+    is_answered,
+    listens,
+    ready_endpoints,
+    really_ready,
+)
 from clusterproof.models.kubernetes.components.endpointslice_controller import wanted_condition
 from clusterproof.models.kubernetes.components.kube_proxy import wanted_rules
-from clusterproof.models.kubernetes.state import Cluster
+from clusterproof.models.kubernetes.state import Cluster, EndpointCondition
 from clusterproof.models.kubernetes.state.names import NodeId, PodId, ServiceId
 from clusterproof.models.kubernetes.state.traffic import TargetState
+
+
+@frozen
+class Routes:
+    """One list of the pods to which connections of a Service go."""
+
+    service: ServiceId
+    node: NodeId | None = None
+    """The node whose rules are the list; None for the ready endpoints, from which kube-proxy writes all rules."""
+
+    def pods(self, c: Cluster) -> list[PodId]:
+        """The pods in the list."""
+        return [*(ready_endpoints(c, self.service) if self.node is None else c.proxies[self.node].rules[self.service])]
+
+    def missing(self, c: Cluster) -> list[PodId]:
+        """The pods that answer and are ready for the API server, but are not in the list."""
+        s, listed = self.service, self.pods(c)
+        ready = (p for p in c.scope.pods_of_service[s] if wanted_condition(c, s, p) is EndpointCondition.READY)
+        return [p for p in ready if p not in listed and answers(c, p, s)]
+
+
+def frozen_routes(c: Cluster, s: ServiceId, entries: Collection[NodeId] = ()) -> Routes | None:
+    """The routes that fail because the control plane stopped before they were written; None for any other state.
+
+    Without the API server, neither pods nor endpoints nor rules are written. So if they disagree during the outage,
+    they did when it began. entries: the nodes behind the host's port, if that fails.
+    """
+    if apiserver.is_serving(c) or (not entries and is_answered(c, s)):
+        return None
+    endpoints = Routes(s)
+    if not _one_answers(c, s, endpoints.pods(c)):
+        return endpoints if endpoints.missing(c) else None
+    for n in entries or c.scope.nodes_with_rules(s):
+        machine, rules = c.machines[n], Routes(s, n)
+        # Rules also lag if kube-proxy is stopped or cut off, and a reboot empties them.
+        would_be_written = machine.up and machine.link and machine.proxy and rules.pods(c)
+        if would_be_written and not _one_answers(c, s, rules.pods(c)) and _one_answers(c, s, wanted_rules(c, n, s)):
+            return rules
+    return None
+
+
+def _one_answers(c: Cluster, s: ServiceId, pods: Collection[PodId]) -> bool:
+    return any(answers(c, p, s) for p in pods)
 
 
 def entries_without_local_pod(c: Cluster, s: ServiceId) -> list[NodeId]:
