@@ -27,11 +27,11 @@ def web(replicas: int = 2, *, surge: int = 1, unavailable: int = 0, **fields: ob
 
 ONE_DOWN = web(surge=0, unavailable=1)
 FLAWS = {
-    "one-down": (ROLLOUT, [ONE_DOWN], "unknown-cause"),
-    "one-replica": (ROLLOUT, [web(1)], "single-replica"),
-    "apart": (ROLLOUT, [web(surge=0, unavailable=1, pod=apart())], "unknown-cause"),
-    "stateful-set": (ROLLOUT, [app(kind="StatefulSet", replicas=2)], "unknown-cause"),
-    "drain": (f"check --event drain {OUTAGE} --workers 2", [web(), budget(minAvailable=1)], "unknown-cause"),
+    "frozen-one-down": (ROLLOUT, [ONE_DOWN], "unknown-cause"),
+    "frozen-one-replica": (ROLLOUT, [web(1)], "single-replica"),
+    "frozen-apart": (ROLLOUT, [web(surge=0, unavailable=1, pod=apart())], "unknown-cause"),
+    "frozen-stateful-set": (ROLLOUT, [app(kind="StatefulSet", replicas=2)], "unknown-cause"),
+    "frozen-drain": (f"check --event drain {OUTAGE} --workers 2", [web(), budget(minAvailable=1)], "unknown-cause"),
 }
 
 
@@ -48,7 +48,7 @@ def test_the_cause_is_told_and_its_fix_is_proved(name: str, snapshot: Callable[[
     assert (trace.outage.routes, len(down.routed), len(down.unrouted)) == ("endpoints", 1, 1)
     labels = [each.text for each in layout_of(trace.outage).shapes if isinstance(each, Label)]
     lane = labels[labels.index("endpoints") : labels.index("availability")]
-    snapshot(f"cause-frozen-routes-{name}.txt", "\n".join([ran.out, " | ".join(lane), ""]))
+    snapshot(f"{name}.txt", "\n".join([ran.out, " | ".join(lane), ""]))
 
 
 @pytest.mark.parametrize(

@@ -182,7 +182,9 @@ def _pod_state(c: Cluster, p: PodId) -> tuple[str, Grade]:
         return ("fits no node" if pod.unschedulable else "waits for a node"), "waiting"
     if not c.machines[pod.node].up:
         return "dead", "bad"
-    return _container_state(c, p) if p in c.containers else ("not started", "waiting")
+    if p in c.containers:
+        return _container_state(c, p)
+    return ("stopped" if pod.deleting and pod.phase is PodPhase.RUNNING else "not started"), "waiting"
 
 
 def _container_state(c: Cluster, p: PodId) -> tuple[str, Grade]:

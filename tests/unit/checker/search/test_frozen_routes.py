@@ -79,3 +79,5 @@ def test_rules_that_lag_for_another_reason_are_not_blamed_on_the_outage(replaced
 def test_a_deleted_pod_that_outlasts_its_container_is_not_on_a_lost_node(replaced: Cluster) -> None:
     """Its kubelet cannot finish the deletion, so spreading the pods would not help."""
     assert not is_hit_by_fault(stopped(replaced), OLD)
+    nodes = picture(Instant(cluster=stopped(replaced)))["Nodes"]
+    assert [pod.really for node in nodes for pod in node.inside if pod.name == OLD] == ["stopped"]
