@@ -5,8 +5,10 @@ from __future__ import annotations
 from clusterproof.checker.render.itf_reading import Reader, TraceFileError
 from clusterproof.checker.results.outage import Moment, Outage, PodCell, PodStatus
 
-OPTIONAL = ("claim", "cause", "is_in_loop", "is_for_ever", "is_deadlock", "components", "blame")
-OPTIONAL += ("routes", "routed", "unrouted")
+OPTIONAL = (
+    *("claim", "cause", "is_in_loop", "is_for_ever", "is_deadlock", "components", "blame"),
+    *("routes", "routed", "unrouted"),
+)
 """The fields that earlier releases did not write."""
 
 
