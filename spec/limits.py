@@ -27,7 +27,10 @@ class LimitKind(Enum):
     JUMPING_CLOCK = (
         Effect.WEAKENS,
         "some of the seconds between two timers.",
-        "time advanced only from timer to timer ({detail}). --timing ticks tries every second",
+        (
+            "time advanced only from timer to timer ({detail}). To try every second, add --timing ticks, or in a test "
+            'write evolve(system, timing="ticks"). Neither works with events'
+        ),
     )
     WHOLE_SECONDS = (
         Effect.WEAKENS,

@@ -4,7 +4,6 @@ from __future__ import annotations
 
 from typing import Any, NewType
 
-import attrs
 import pytest
 from support.harness.cuts import cutting_early
 
@@ -17,6 +16,7 @@ from clusterproof import (
     always,
     claim,
     eventually_always,
+    evolve,
     label,
     process,
     reachable,
@@ -104,12 +104,12 @@ def test_a_goal_may_need_a_step_between_two_timers() -> None:
 @pytest.mark.slow
 @pytest.mark.filterwarnings("ignore:client.blink never happened")
 def test_a_proof_says_if_its_allowance_has_ended(monkeypatch: pytest.MonkeyPatch) -> None:
-    """The verdict stays, and a test warns; timing="ticks" gives no proof without the whole search."""
+    """The verdict stays, and a test warns; with its advice, there is no proof without the whole search."""
     monkeypatch.setattr(finer_clocks, "PROOF_STATES", 20)
 
-    with pytest.warns(testing.SpecWarning, match="PROVED, but time advanced only from timer to timer"):
+    with pytest.warns(testing.SpecWarning, match=r'from timer to timer.*evolve\(system, timing="ticks"\)'):
         result = testing.check(store(15, 2))
-    ticking = attrs.evolve(store(15, 2), timing="ticks")
+    ticking = evolve(store(15, 2), timing="ticks")
 
     assert SLOW_STEPS in result.assumptions
     assert check_system(ticking, bounds=Bounds(states=20)).verdict is Verdict.UNDETERMINED

@@ -128,7 +128,7 @@ def test_the_time_left_needs_a_clock_that_ticks() -> None:
     system = cluster(sleeper, one_is_ready)
 
     assert answer(system, "ticks") == REFUTED
-    with pytest.raises(SpecError, match="--timing ticks"):
+    with pytest.raises(SpecError, match=r'--timing ticks.*evolve\(system, timing="ticks"\)'):
         answer(system)
     with pytest.raises(SpecError, match="untimed"):
         answer(system, "untimed")
