@@ -47,9 +47,10 @@ def is_degraded(c: Cluster) -> bool:
 @step(name=SURVIVE)
 @ignores_names
 def containers_keep_running(before: Cluster, after: Cluster, by: StepInfo, p: PodId) -> Claims:
-    """While the control plane is down, containers stop only through faults, failed probes or earlier deletions.
+    """No container stops, fails a probe or fails its requests because the control plane is down.
 
-    A container that runs to completion may also have finished. Pods on a stopped control-plane node stop with it.
+    Faults, earlier deletions and probes that fail for another reason may stop a container meanwhile. A container that
+    runs to completion may also have finished. Pods on a stopped control-plane node stop with it.
 
     For lack of the API server, no probe may kill a container or fail its readiness, and no requests may fail.
 

@@ -57,7 +57,7 @@ def service_answers_in_every_state(c: Cluster, s: ServiceId) -> Claims:
 @always
 @ignores_names
 def entry_point_reachable(c: Cluster, s: EntryServiceId) -> Claims:
-    """Once a Service has answered on the host's port, it keeps answering."""
+    """Once a Service has answered on a port that kind maps to the host, it answers there in every state."""
     if not c.services[s].has_been_reachable:
         return
     for n, port in entry_ports(c, s):
