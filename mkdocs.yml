@@ -39,6 +39,7 @@ nav:
       - examples/hello-server/README.md
       - examples/descheduler/README.md
       - examples/maintenance/README.md
+      - examples/custom-resource/README.md
       - examples/protocol/README.md
       - examples/operator/README.md
   - Reference:
