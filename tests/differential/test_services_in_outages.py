@@ -64,6 +64,7 @@ def test_drawn_clusters_get_the_verdicts_of_all_orders(shares_service):
         ("deployment 2 pause no-probe", ROLLOUT, Verdict.REFUTED),
         ("deployment 1 pause", ROLLOUT, Verdict.REFUTED),
         ("deployment 2 pause no-surge", ROLLOUT, Verdict.REFUTED),
+        ("deployment 2 both", ROLLOUT, Verdict.REFUTED),  # the ReplicaSet would not choose each victim of the search
         ("deployment 2 pause surge", ROLLOUT, Verdict.REFUTED),
         ("deployment 2 pause budget", DRAIN, Verdict.REFUTED),
         ("deployment 2 pause budget apart", DRAIN, Verdict.PROVED),
@@ -150,6 +151,16 @@ def test_a_stale_route_is_a_counterexample_that_replays(monkeypatch):
     assert (result.verdict, result.engine) == (Verdict.REFUTED, engine.NAME)
     assert "program_rules" in names[:deletion]
     assert "program_rules" not in names[deletion:]
+
+
+def test_the_search_can_stop_at_its_first_counterexample(monkeypatch):
+    """A run with stale reports counts as soon as it is found."""
+    monkeypatch.setattr(choice, "_with_shortest_traces", lambda run, *_: run)
+    system = system_of(small("deployment 2 pause no-surge", workers=2), ROLLOUT)
+    first, whole = check_system(system, stop_at_first=True), proof_of(system)
+
+    assert (first.verdict, first.engine) == (Verdict.REFUTED, engine.NAME)
+    assert first.states < len(whole.seen)
 
 
 def test_a_service_without_pods_keeps_the_proof():

@@ -45,18 +45,19 @@ def also_early(*actions):
     return answering_services, "early_steps", lambda event: {*early_steps(event), *actions}
 
 
-def going_first(*, while_steady, sound=ReducedSteps.may_go_first):
+def going_first(*, while_steady, in_ways=False, sound=ReducedSteps.may_go_first):
     """Return the mistake of any set going first before the outage, or during it."""
 
     def may_go_first(self, row, steps=()):
-        return sound(self, row, steps) or (self.is_after_event(row) and self.is_steady(row) == while_steady)
+        is_wrong = self.is_after_event(row) and self.is_steady(row) == while_steady
+        return sound(self, row, steps) or (is_wrong and (in_ways or bool(steps)))
 
     return ReducedSteps, "may_go_first", may_go_first
 
 
 def loses_more_than_all(self, row, key, reported_in):
     """Take as many pods as losses for a proof."""
-    return self.most_losses.get(key, -1) > len(self._reported(self._upholding(row), reported_in))
+    return self.most_losses.get(key, -1) > len(self._reported(self.objects_in(row), reported_in))
 
 
 def is_ready_endpoint(c, s, p):
@@ -91,6 +92,13 @@ def test_rests_that_are_not_judged_are_found(monkeypatch):
     assert not compared(system).mistakes
     monkeypatch.setattr(Upholding, "holds_at_rest", lambda *_: True)
     assert compared(system).mistakes == {"verdict", "random run"}
+
+
+def test_the_steps_of_a_pod_form_no_way_before_a_claim(monkeypatch):
+    """Only the ends of a way are counted, so the search declines if a mistake lets that happen."""
+    monkeypatch.setattr(*going_first(while_steady=True, in_ways=True))
+    with pytest.raises(DeclinedError, match="a way may hide"):
+        proof_of(system_of(TWO_TIMERS, ROLLOUT))
 
 
 def test_a_terminating_pod_does_not_count(monkeypatch):
@@ -245,6 +253,12 @@ def none_while_one_terminates(sound, c, n, s):
     return set() if any(each.terminating for each in conditions) else sound(c, n, s)
 
 
+def flushes_before_it_fills(sound, c, n, s):
+    """Let kube-proxy drop three rules in one step, and write the new ones in the next."""
+    wanted, rules = sound(c, n, s), set(c.proxies[n].rules[s])
+    return set() if len(rules) == 3 and rules != wanted else wanted
+
+
 @pytest.fixture
 def write_bug():
     """Return a function that writes a bug into a built-in function, so that the system still counts as built in."""
@@ -293,3 +307,12 @@ def test_a_bug_in_the_rules_breaks_the_premise(bug, write_bug, monkeypatch):
     if bug[-1] is not one_endpoint:  # this bug already shows in the rules with which the run begins
         monkeypatch.setattr(Upholding, "_require_lasting_reports", lambda *_: None)
         assert not proof_of(system).suspects
+
+
+def test_rules_that_depend_on_earlier_ones_are_declined(write_bug):
+    """The search never has three rules in a row, so it must notice that kube-proxy reads them."""
+    write_bug(kube_proxy, "wanted_rules", flushes_before_it_fills)
+    system = system_of(TWO_PODS, ROLLOUT)
+    with pytest.raises(DeclinedError, match="depends on what it has written before"):
+        proof_of(system)
+    assert check_system(system, stop_at_first=True).verdict is Verdict.REFUTED

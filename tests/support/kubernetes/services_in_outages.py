@@ -12,7 +12,6 @@ from support.kubernetes.small_clusters import SmallCluster, cluster_for_services
 from clusterproof import System
 from clusterproof.checker.results.verdict import Verdict
 from clusterproof.checker.search.engines.choice import run_learned
-from clusterproof.checker.search.engines.termination.counterexamples import broken_step
 from clusterproof.checker.search.engines.termination.depth_first import DepthFirst
 from clusterproof.checker.search.engines.termination.random_runs import MissedStartError, RandomRuns
 from clusterproof.checker.search.engines.termination.reduced_steps import DeclinedError
@@ -76,7 +75,7 @@ def _differences(proof: DepthFirst, every: _AllOrders) -> Iterator[str]:
         for few, all_of in zip(proof.upholding, every.upholding, strict=True):
             if own in proof.seen and few.most_losses.get(own, -1) < all_of.most_losses.get(key, -1):
                 yield "losses"
-    if not {each.instance for each in every.suspects} <= {each.instance for each in proof.suspects}:
+    if not set(every.suspects) <= set(proof.suspects):
         yield "suspect"
     if not set(every.bad_ends) <= set(proof.bad_ends):
         yield "end"
@@ -85,8 +84,8 @@ def _differences(proof: DepthFirst, every: _AllOrders) -> Iterator[str]:
 def verdicts_of(proof: DepthFirst) -> dict[str, Verdict]:
     """Return for each Service whether it answers while time passes. UNDETERMINED: the general engines would decide."""
     found = {each.instance.object_name: Verdict.PROVED for each in proof.upholding}
-    for each in proof.suspects:
-        found[each.instance.object_name] = Verdict.REFUTED if broken_step(proof, each) else Verdict.UNDETERMINED
+    for each, runs in proof.suspects.items():
+        found[each.object_name] = Verdict.REFUTED if runs.found else Verdict.UNDETERMINED
     return found
 
 

@@ -258,7 +258,7 @@ def cluster_for_services(chance: Random, start: str, *, shares_service: bool) ->
     sizes = chance.choice([[1, 1]] * 5 + [[2, 1]] if shares_service else [[2]] * 4 + [[1], [3]])
     needs_two_workers = start == "drain" or "node" in start
     link = [COMMON_SERVICE] if shares_service else []
-    if needs_two_workers and chance.random() < 0.8:
+    if needs_two_workers and chance.random() < (0.4 if shares_service else 0.8):
         link.append("apart")
     workloads = []
     for size in sizes:
