@@ -74,7 +74,8 @@ class Trials:
         result = self.results.get((frozenset(trial.changes), cells))
         if result and cells and trial.effect.is_proof:
             return attrs.evolve(trial, reason=f"{trial.reason} {_reservations(self.first, result)}".strip())
-        if result and trial.effect is Effect.UNDECIDED and self._own_bound() and StoppedBy.STATES in _stops(result):
+        is_open = trial.effect in (Effect.UNDECIDED, Effect.NOT_TRIED)
+        if result and is_open and self._own_bound() and StoppedBy.STATES in _stops(result):
             return attrs.evolve(trial, reason=f"{trial.reason.removesuffix('.')}. Use --try-fixes on to search further")
         return trial
 

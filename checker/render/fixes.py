@@ -10,7 +10,7 @@ from clusterproof.event_names import shown_event, shown_events
 from clusterproof.suggested_changes import SuggestedChange
 from clusterproof.wording import listed, series, some_of, with_full_stop
 
-FIX, TRIED, UNTRIED, NO_FIX = "fix", "tried", "untried", "no fix"
+FIX, TRIED, UNTRIED, NO_FIX, TRIAL = "fix", "tried", "untried", "no fix", "trial"
 NONE_WORKS = "No working fix was found. This is what was tried:"
 MAX_NAMES = 3
 
@@ -24,9 +24,10 @@ def fix_rows(traces: Sequence[Trace]) -> list[tuple[str, Sequence[str]]]:
     if trial is not None:
         name = traces[0].property_name
         tried = (each for each in traces if each.why and each.why.trial == trial and each.property_name == name)
+        objects = [about for each in tried for about in _tried_objects(each) if about]
         rows = [
             (NO_FIX, [NONE_WORKS, *trial.changes]) if trial.has_failed else (FIX, trial.changes),
-            (TRIED, [trial_text(trial, name, [about for each in tried for about in _tried_objects(each) if about])]),
+            (TRIAL if trial.effect is Effect.NOT_TRIED else TRIED, [trial_text(trial, name, objects)]),
             (UNTRIED, [*dict.fromkeys((*trial.untried, *rest))]),
         ]
     return [(heading, lines) for heading, lines in rows if lines]

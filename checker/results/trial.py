@@ -23,6 +23,7 @@ class Effect(Enum):
     """Nothing speaks against them in a new installation, but the running pods cannot be updated."""
     UNDECIDED = "not decided"
     NOT_TRIED = "not tried"
+    """The trial has not begun, or a bound has cut its search."""
 
     @property
     def is_proof(self) -> bool:

@@ -29,7 +29,7 @@ pytestmark = pytest.mark.slow
 FILES = sorted(Path(__file__).with_name("fixes").glob("*.txt"))
 MANIFESTS, ADVICE = "\n== manifests\n", "\n== advice\n"
 COMMON = ("-f", "k8s.yaml", "--cores=1", "--fault", "stop-control-plane=0")
-HEADINGS = ("error[", "-->", "fix", "no fix", "tried", "untried", "exit code")
+HEADINGS = ("error[", "-->", "fix", "no fix", "tried", "trial", "untried", "exit code")
 
 
 @pytest.fixture(autouse=True)

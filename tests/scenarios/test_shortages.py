@@ -56,7 +56,7 @@ def test_a_trial_that_is_cut_short_gives_a_lower_bound(monkeypatch: pytest.Monke
 
     screen = checked([asking("web", replicas=3)], nodes(2, "a"), TRY).screen
 
-    assert "fix Add 2 nodes like a-1 to the pool a. tried This change could not be tried: no time" in screen
+    assert "fix Add 2 nodes like a-1 to the pool a. trial This change could not be tried: no time" in screen
 
 
 def test_each_event_gets_its_own_trial() -> None:

@@ -18,7 +18,7 @@ from clusterproof.checker.request.subject import Subject
 from clusterproof.checker.results.cell import CellKey
 from clusterproof.checker.results.reasons import NEVER_SEARCHED, StatesSeen, joined_reasons, parts_of
 from clusterproof.checker.results.result import CheckResult, PropertyKey, PropertyResult
-from clusterproof.checker.results.stop_reason import BoundReached
+from clusterproof.checker.results.stop_reason import BoundReached, StoppedBy, stopped_by
 from clusterproof.checker.results.trace import Trace
 from clusterproof.checker.results.trial import Effect, RefutedCell, Trial
 from clusterproof.checker.results.verdict import Verdict
@@ -30,6 +30,7 @@ from clusterproof.wording import series
 MAX_CHECKS = 4
 """The number of checks that all short trials together may run. No trial of one finding runs more."""
 _FINE = (Verdict.PROVED, None)
+_CUTS = (StoppedBy.STATES, StoppedBy.DEPTH, StoppedBy.SECONDS, StoppedBy.MEMORY, StoppedBy.REFUTATION)
 
 Wanted = dict[PropertyKey, set[CellKey]]
 """The properties that a finding refutes, each with its cells in a check of events."""
@@ -132,7 +133,7 @@ def _with_update(trial: Trial, update: TriedUpdate) -> Trial:
         return trial
     if update.hang:
         return Trial(effect=Effect.HANGS, changes=trial.changes, untried=trial.untried, reason=update.hang)
-    if trial.effect is Effect.UNDECIDED:
+    if trial.effect in (Effect.UNDECIDED, Effect.NOT_TRIED):
         return trial
     if update.unknown:
         reason = f"it holds in a new installation, but the update of running pods was not simulated ({update.unknown})"
@@ -183,16 +184,18 @@ def _judged(
         effect, named = Effect.UNDECIDED, []
         reason = "no pod lacks capacity then, but pods without a row are not searched"
     else:
-        parts = parts_of(next((one.reason for one in own if one.reason), ""))
-        effect, named = Effect.UNDECIDED, []
-        reason = joined_reasons(
-            f"the search stopped at {each}" if isinstance(each, BoundReached) else str(each)
-            for each in parts
-            if not isinstance(each, StatesSeen)
-        )
+        (effect, reason), named = _without_verdict(own), []
     names = tuple(dict.fromkeys(one.name for one in named))
     trial = Trial(effect=effect, changes=tuple(changes), properties=names, reason=reason)
     return (trial if trial.has_failed else _with_cells(trial, after, wanted)), left
+
+
+def _without_verdict(own: Sequence[PropertyResult]) -> tuple[Effect, str]:
+    """The effect and its reason if some properties are undecided. A search that was cut has not tried the fixes."""
+    if cut := next((part for one in own for part in parts_of(one.reason) if stopped_by(part) in _CUTS), None):
+        return Effect.NOT_TRIED, f"the search stopped at {cut}" if isinstance(cut, BoundReached) else str(cut)
+    parts = parts_of(next((one.reason for one in own if one.reason), ""))
+    return Effect.UNDECIDED, joined_reasons(str(each) for each in parts if not isinstance(each, StatesSeen))
 
 
 def _has_passed_its_runs(one: PropertyResult) -> bool:
