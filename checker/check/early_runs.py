@@ -15,7 +15,7 @@ from attrs import field
 from clusterproof.checker.check.selection import OnRefuted, report_refuted, with_traces
 from clusterproof.checker.check.single_faults import Results
 from clusterproof.checker.results.codes import UNKNOWN_CAUSE
-from clusterproof.checker.results.result import PropertyResult
+from clusterproof.checker.results.result import PropertyKey, PropertyResult
 from clusterproof.checker.results.stop_reason import ALL_DECIDED, FIRST_REFUTATION
 from clusterproof.checker.results.verdict import Verdict
 from clusterproof.checker.search.engines.searches import CONTRADICTION
@@ -34,6 +34,11 @@ STEPS = 1_000
 """The work of the runs, which is a few percent of that of the search before them."""
 
 
+def is_large(search: SearchState) -> bool:
+    """Whether a search has found the states for which its engine needs a few seconds."""
+    return search.states >= (LARGE_SLOW_STATES if isinstance(search, Search) else LARGE_STATES)
+
+
 @define(eq=False)
 class EarlyRuns:
     """The runs of one check, which has them at most once."""
@@ -48,7 +53,7 @@ class EarlyRuns:
         self, instances: Sequence[PropertyInstance], search: SearchState, findings: Sequence[Finding]
     ) -> None:
         """Take the runs if a search for some of these properties is large. Raises Cut if it need not continue."""
-        if not self.are_taken and search.states >= (LARGE_SLOW_STATES if isinstance(search, Search) else LARGE_STATES):
+        if not self.are_taken and is_large(search):
             known = {each.instance for each in findings if each.locations or each.error}
             quiet = attrs.evolve(search.options, progress=None)
             watchdog = Watchdog(quiet, search.watchdog.interrupted, search.watchdog.started)
@@ -61,6 +66,11 @@ class EarlyRuns:
         if search.options.stop_at_first:
             raise Cut(FIRST_REFUTATION)
         search.watchdog.refuted_at = search.watchdog.refuted_at or self.time.refuted_at
+
+    @property
+    def explained(self) -> set[PropertyKey]:
+        """What the runs have refuted so well that no search has to."""
+        return {each.key for each in self._refuted.values() if self._is_enough(each)}
 
     def _is_enough(self, found: PropertyResult) -> bool:
         """Whether the search need not go on for a shorter counterexample.

@@ -18,6 +18,7 @@ from clusterproof.checker.check.constraint import (
     with_leaving,
     without_leaving,
 )
+from clusterproof.checker.check.ending import Ending
 from clusterproof.checker.check.finer_clocks import has_early_steps, repeat_in_halves, repeat_proofs
 from clusterproof.checker.check.limits import with_limits
 from clusterproof.checker.check.obligations import Obligations
@@ -102,6 +103,7 @@ class Run:
     time: TimeLeft = field(init=False)
     single_faults: SingleFaults = field(init=False)
     _early_runs: early_runs.EarlyRuns = field(init=False)
+    _ending: Ending = field(init=False)
     _engine: Engine = field(init=False)
 
     def __attrs_post_init__(self) -> None:
@@ -118,6 +120,7 @@ class Run:
         self.whole.schema.restarts = True
         self.single_faults, self.last, self.explorations, self.unmerged = SingleFaults(self.whole), None, [], []
         self._early_runs = early_runs.EarlyRuns(self.whole, self.time, self.on_refuted)
+        self._ending = Ending(self._early_runs)
         self.repeated = []
         self.ticking = None
         self.time.share, self.time.refuted_at = 1.0, None
@@ -180,6 +183,8 @@ class Run:
     def _answer(self, property_instances: Sequence[PropertyInstance]) -> Results:
         if self.system.obstacle:
             return self._look_briefly(property_instances)
+        if self.options.ends_when_refuted and self._may_pause:
+            self._ending.asked = frozenset(each.key for each in property_instances)
         if self._is_stepwise and property_instances:
             results = self._search_stepwise(property_instances)
         else:
@@ -264,6 +269,7 @@ class Run:
         decided = [each for each in confirmed if each.verdict is Verdict.PROVED or decides(each)]
         self.time.note(refuted=any(each.verdict is Verdict.REFUTED for each in decided), resumed=False)
         results = {each.instance: self._with_traces(each, run.states_behind(each)) for each in decided}
+        self._ending.note(results.values())
         report_refuted(results.values(), self.on_refuted)
         return results
 
@@ -289,7 +295,7 @@ class Run:
             options = attrs.evolve(options, on_refuted=partial(self._report_early, property_instances))
         else:
             only = self.single_faults.only(faults).reduced() if is_reduced else self.single_faults.only(faults)
-        run = self._ask_engine(property_instances, options, only)
+        run = self._ask_engine(property_instances, self._ending.watching(options), only)
         if is_reduced and not all(holds_in(self.whole, each) for each in run.answers):
             return self._search(property_instances, faults, may_reduce=False)
         self.unmerged += run.unmerged
@@ -300,6 +306,7 @@ class Run:
         if stopped_by(run.cut) in LIMITS and earlier and earlier[-1].states > run.states:  # report the largest search
             self.explorations = [attrs.evolve(earlier[-1], cut=run.cut)]
         results = {answer.instance: self._with_traces(answer, run.states_behind(answer)) for answer in run.answers}
+        self._ending.note(results[answer.instance] for answer in final)
         report_refuted((results[answer.instance] for answer in final), self.on_refuted)
         return run, results
 
@@ -393,6 +400,8 @@ class Run:
             return INTERRUPTED
         if self.options.stop_at_first and self.time.refuted_at is not None:
             return FIRST_REFUTATION
+        if self.last and self.last.cut and self._ending.is_all_refuted():  # without a cut, the system is small
+            return ALL_DECIDED
         return self.time.over() if self.time.left() == 0 else ""
 
     @property

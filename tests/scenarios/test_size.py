@@ -5,9 +5,11 @@ from __future__ import annotations
 import re
 from itertools import pairwise
 from pathlib import Path
+from types import SimpleNamespace
 
+import attrs
 import pytest
-from support.harness.commands import run_command
+from support.harness.commands import run_command, run_on
 from support.kubernetes.builder import (
     apart,
     as_text,
@@ -19,6 +21,7 @@ from support.kubernetes.builder import (
     mounts,
     quota,
     read,
+    service,
     thing,
     workload,
 )
@@ -28,7 +31,8 @@ from clusterproof.checker.k8s.recovery.searches import large_searches
 from clusterproof.checker.k8s.simulator.simulation import Simulation
 from clusterproof.checker.reports.terminal import progress
 from clusterproof.checker.running.groups import scheduler
-from clusterproof.checker.search.shared.search_options import Progress
+from clusterproof.checker.search.shared import parallel
+from clusterproof.checker.search.shared.search_options import LongSearch, Progress
 from clusterproof.checker.search.shared.stopping import Watchdog
 from clusterproof.models.kubernetes.api.topology import NodeSpec, Topology
 from clusterproof.models.kubernetes.setup.initial.groups import independent_groups
@@ -192,6 +196,32 @@ def test_a_search_in_all_orders_leads_to_explore(options, expected, tmp_path, mo
         given = {f"{option}={value}" for option, value in pairwise(words) if not value.endswith("=0")}
         assert {each for each in given if each.startswith(("--fault", "--event", "--set"))} == expected
         assert run_command(*words, "--examples=1", "--database=none").code in (0, 1)
+
+
+@pytest.mark.slow
+@pytest.mark.usefixtures("long_searches")
+@pytest.mark.parametrize(("policy", "notices"), [("Local", 1), ("Cluster", 0)])
+def test_a_long_search_names_the_obstacle_to_its_proof(policy, notices, in_empty_folder):
+    """It says once why the proof of service-available has declined, and does not advise fewer replicas."""
+    objects = workload(replicas=2), service(type="NodePort", externalTrafficPolicy=policy)
+    question = "--event container-crash --fault stop-control-plane=1 --property service-available"
+
+    said = run_on(f"check {question}", *objects).err
+
+    assert said.count("does not apply to Deployment/web, because") == said.count("clusterproof explore") == notices
+    assert "replicas" not in said
+
+
+def test_an_obstacle_reaches_the_process_that_shows_the_progress():
+    """It belongs to its own search, is cut to its room, and ends with its batch."""
+    counts, batch = parallel._Counts.of(3, 0.0), SimpleNamespace(numbers=(1, 2))
+    now = Progress(states=1, rate=1, frontier=1, depth=1, elapsed_seconds=1)
+
+    for obstacle, expected in (("é" * 999, "é" * 256), ("a pod has a claim", "a pod has a claim"), ("", "")):
+        counts.note(batch, attrs.evolve(now, long_searches=(LongSearch(2, obstacle),)))
+        assert counts.together().long_searches == (LongSearch(2, expected),)
+    counts.end(batch)
+    assert not counts.together().long_searches
 
 
 @pytest.mark.slow

@@ -15,7 +15,7 @@ from clusterproof.checker.running.one_check import OneCheck
 from clusterproof.checker.search.shared.batches import Allowance
 from clusterproof.checker.search.shared.machines import Machines, Share, ShowProgress
 from clusterproof.checker.search.shared.parallel import ParallelSearches
-from clusterproof.checker.search.shared.search_options import Progress
+from clusterproof.checker.search.shared.search_options import LongSearch, Progress
 from clusterproof.checker.search.shared.time_left import GroupTime, TimeLeft
 from clusterproof.data_classes import frozen
 from clusterproof.system import Bounds
@@ -132,7 +132,7 @@ def _run(
 
     def show(now: Progress) -> None:
         is_long = work_clock.now() - started >= LONG_SECONDS
-        progress(attrs.evolve(now, long_searches=(number,) if is_long else ()))
+        progress(attrs.evolve(now, long_searches=(LongSearch(number, now.obstacle),) if is_long else ()))
 
     kept = check.checkpoints and check.checkpoints.of_part(number + 1)
     return searches[number].run(attrs.evolve(check, checkpoints=kept, workers=share.workers), share.bounds, show)

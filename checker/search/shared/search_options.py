@@ -16,6 +16,15 @@ SHARE_AFTER_SEARCH = 0.05
 """The fraction of the time limit by which the analysis after a search may exceed it."""
 
 
+@frozen
+class LongSearch:
+    """An entry in a list of searches that has been running for long."""
+
+    number: int
+    obstacle: str
+    """As in `Progress`."""
+
+
 @frozen(kw_only=True)
 class Progress:
     """The progress of a search."""
@@ -27,8 +36,10 @@ class Progress:
     """The number of states that are found but not expanded."""
     depth: int
     elapsed_seconds: float
-    long_searches: tuple[int, ...] = ()
-    """In a list of searches, the numbers of those that have been running for long."""
+    obstacle: str = ""
+    """Why the engine `termination` has left this search to the general engines; empty if it has not."""
+    long_searches: tuple[LongSearch, ...] = ()
+    """In a list of searches, those that have been running for long."""
 
     @property
     def is_breadth_first(self) -> bool:
@@ -45,6 +56,10 @@ class SearchOptions:
     """The deadline that several searches share, by `work_clock.now`."""
     stop_at_first: bool = False
     """Whether to stop at the first counterexample."""
+    ends_when_refuted: bool = False
+    """Whether a large search may stop once it has one counterexample for each property name and object."""
+    only_suspects: bool = False
+    """Whether the system is a reduced one, whose violations count only after a replay in the whole system."""
     more_seconds: float = 60.0
     """The time for which the search continues after the first counterexample."""
     progress: Callable[[Progress], None] | None = None

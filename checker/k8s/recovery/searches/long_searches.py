@@ -6,7 +6,7 @@ from collections.abc import Collection, Iterator, Sequence
 
 from attrs import field
 
-from clusterproof.checker.k8s.cluster.second_faults import advice_on_event
+from clusterproof.checker.k8s.cluster.second_faults import advice_on_event, asks_for_availability
 from clusterproof.checker.k8s.recovery.plan import WorkloadGroup
 from clusterproof.checker.k8s.recovery.questions import with_questions
 from clusterproof.checker.k8s.recovery.searches.event_search import EventSearch
@@ -17,13 +17,14 @@ from clusterproof.checker.search.shared.search_options import Progress
 from clusterproof.data_classes import define
 from clusterproof.event_names import shown_event
 from clusterproof.models.kubernetes.couplings import couplings
+from clusterproof.models.kubernetes.recovery.answering_services import AVAILABLE
 from clusterproof.system import Bounds
 from clusterproof.wording import some_of
 
 
 @define(eq=False)
 class LongSearches:
-    """The progress of the searches of a check, with at most one line of advice for each group."""
+    """The progress of the searches of a check, with advice that is not repeated for a group."""
 
     searches: Sequence[EventSearch]
     bounds: Bounds
@@ -34,18 +35,29 @@ class LongSearches:
     """The request as it was typed."""
     _has_named_faults: bool = field(init=False, default=False)
     _advised: set[WorkloadGroup] = field(init=False, factory=set)
+    _obstacles: set[tuple[WorkloadGroup, str]] = field(init=False, factory=set)
 
     def show(self, progress: Progress) -> None:
         """A search that has a bound on states, or an allowance of its own, needs no advice."""
-        for search in (self.searches[number] for number in progress.long_searches):
+        for each in progress.long_searches:
+            search = self.searches[each.number]
             if self.bounds.states is not None or search.question.is_added:
                 continue
             if search.group not in self._advised:
                 self._advised.add(search.group)
                 self.line.advise(" ".join(_sentences(search, has_failed=search.group in self.failed)))
+            if each.obstacle and asks_for_availability(search.plan.request):
+                self._name_obstacle(search, each.obstacle)
             if progress.is_breadth_first:
                 self._name_faults(search)
         self.line.search(progress)
+
+    def _name_obstacle(self, search: EventSearch, obstacle: str) -> None:
+        """Say which fact has kept the fast proof from a search. That proof may give up long after the first advice."""
+        if (search.group, obstacle) not in self._obstacles:
+            self._obstacles.add((search.group, obstacle))
+            rows = some_of(search.group.rows(search.question))
+            self.line.advise(f"The fast proof of {AVAILABLE} does not apply to {rows}, because {obstacle}.")
 
     def _name_faults(self, search: EventSearch) -> None:
         """Say once that a second fault is the cause, and how to search under the same faults at random."""

@@ -42,7 +42,8 @@ class Refutations:
 
     def search(self, part: Compiled, property_instances: Sequence[PropertyInstance], options: Options) -> EngineRun:
         """The engine for proofs: it looks for counterexamples between levels, and records its own violations."""
-        run = self.engine(part, property_instances, attrs.evolve(options, between_levels=self._between_levels))
+        options = attrs.evolve(options, between_levels=self._between_levels, only_suspects=True)
+        run = self.engine(part, property_instances, options)
         self._states = run.states
         for each in run.answers:
             if each.verdict is Verdict.REFUTED and each.instance.prop.kind in (*SAFETY, *LIVENESS):
