@@ -14,6 +14,7 @@ from clusterproof.models.kubernetes.components import apiserver, etcd, kubelet, 
 from clusterproof.models.kubernetes.components.container_runtime import runs
 from clusterproof.models.kubernetes.components.failing_pods import is_killed_after_each_start
 from clusterproof.models.kubernetes.decisions.scheduler import may_run_on
+from clusterproof.models.kubernetes.property_names import SURVIVE
 from clusterproof.models.kubernetes.setup.initial.pod_pools import pod_pools
 from clusterproof.models.kubernetes.state import Cluster, ContainerState
 from clusterproof.models.kubernetes.state.names import (
@@ -34,7 +35,6 @@ from clusterproof.models.kubernetes.state.pods import ENDED
 from clusterproof.models.kubernetes.state.scope import ClusterScope
 from clusterproof.models.kubernetes.state.static_pods import APISERVER, ETCD
 
-SURVIVE = "running-workloads-survive-control-plane-loss"
 NO_WRITE = "no-write-while-control-plane-down"
 
 

@@ -23,11 +23,12 @@ from clusterproof.models.kubernetes.components import (
     needs,
 )
 from clusterproof.models.kubernetes.decisions.pod_lifecycle import should_container_be_restarted
+from clusterproof.models.kubernetes.property_names import SURVIVE
 from clusterproof.models.kubernetes.state import Cluster, ContainerState, Pod
 from clusterproof.models.kubernetes.state.missing_keys import missing_keys
 from clusterproof.models.kubernetes.state.names import NodeId, PodId
 from clusterproof.models.kubernetes.state.pods import ENDED
-from clusterproof.properties.control_plane_loss import SURVIVE, exited_containers_come_back, is_degraded
+from clusterproof.properties.control_plane_loss import exited_containers_come_back, is_degraded
 
 
 @leads_to(name=SURVIVE)
@@ -72,8 +73,9 @@ def _is_working(c: Cluster, n: NodeId) -> bool:
 def _awaits_restart(c: Cluster, p: PodId) -> bool:
     """Whether the built-in kubelet would bring exited containers of a pod back, at the latest after their back-off.
 
-    These are the conditions of `restart_container` and `restart_sidecars`. tests/quality/test_restarts_in_outages.py
-    compares the two in the states of some clusters.
+    This is a deliberate copy of the conditions of `restart_container` and `restart_sidecars`: a property that shared
+    them would share their bugs. tests/quality/test_restarts_in_outages.py compares the copy with those actions in the
+    states of some clusters.
     """
     pod, container = c.pods.get(p), c.containers.get(p)
     if pod is None or container is None or container.node is None:

@@ -30,7 +30,7 @@ from clusterproof.checker.results.verdict import Verdict
 from clusterproof.checker.search.engines import choice
 from clusterproof.checker.search.engines.termination import engine
 from clusterproof.checker.search.engines.termination.reduced_steps import DeclinedError
-from clusterproof.models.kubernetes.recovery.second_faults import SURVIVE
+from clusterproof.models.kubernetes.property_names import SURVIVE
 from clusterproof.models.kubernetes.state import Cluster
 from clusterproof.testing import built_in, plant, system_from
 

@@ -28,7 +28,7 @@ from clusterproof.checker.search.simulator.records import OwnActionError, StepLi
 from clusterproof.checker.search.walks.context import WalkContext
 from clusterproof.data_classes import define
 from clusterproof.excuses import Excuse
-from clusterproof.properties.control_plane_loss import SURVIVE
+from clusterproof.models.kubernetes.property_names import SURVIVE
 from clusterproof.properties.needed_excuses import needed_excuses
 from clusterproof.runtime.compiled import Compiled
 from clusterproof.runtime.instances import PropertyInstance

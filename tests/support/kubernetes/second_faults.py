@@ -16,7 +16,7 @@ from clusterproof.checker.search.engines.termination.random_runs import MissedSt
 from clusterproof.checker.search.engines.termination.reduced_steps import DeclinedError
 from clusterproof.checker.search.shared.memo import remember
 from clusterproof.models.kubernetes.components.api_reach import is_serving
-from clusterproof.models.kubernetes.recovery.second_faults import SURVIVE
+from clusterproof.models.kubernetes.property_names import SURVIVE
 from clusterproof.runtime.instances import Step
 from clusterproof.testing import system_from
 

@@ -13,7 +13,7 @@ from clusterproof.checker.k8s.events.catalogue import CHECKED_EVENTS, EVENTS_OF_
 from clusterproof.checker.request.request import ALL_EVENTS, RECOVERY, Request
 from clusterproof.data_classes import frozen
 from clusterproof.models.kubernetes.check_scope import EFFECTS
-from clusterproof.properties.control_plane_loss import SURVIVE
+from clusterproof.models.kubernetes.property_names import SURVIVE
 from clusterproof.properties.nodes import drain_is_not_blocked
 from clusterproof.properties.workloads import CONVERGE
 from clusterproof.wording import dashed

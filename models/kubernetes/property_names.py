@@ -1,0 +1,5 @@
+"""The names of built-in properties that the model refers to. It may not import the properties themselves."""
+
+from __future__ import annotations
+
+SURVIVE = "running-workloads-survive-control-plane-loss"
