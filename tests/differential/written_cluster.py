@@ -19,7 +19,7 @@ from clusterproof.checker.k8s.events.catalogue import CHECKED_EVENTS
 from clusterproof.checker.k8s.recovery.alone import moves_for
 from clusterproof.checker.k8s.recovery.questions import Question
 from clusterproof.checker.k8s.recovery.scenarios.choosing import chosen_scenario, fixed_pick
-from clusterproof.checker.k8s.recovery.scenarios.starts import Start, has_drained
+from clusterproof.checker.k8s.recovery.scenarios.starts import Start, try_drain_and_uncordon
 from clusterproof.checker.k8s.simulator.scenarios import Scenario
 from clusterproof.checker.k8s.simulator.simulation import Simulation
 from clusterproof.checker.request.release import NEWEST_MODEL
@@ -84,7 +84,7 @@ def _starts(drawn: Drawn, question: Question) -> Iterator[Start]:
     yield _start(simulation(placement=str(Placement(further=crowded))).subject)
     if first.needs:
         start = _start(simulation(upgrades=1).subject, drained=next(n for n in first.workers if n != worker))
-        if has_drained(start, crowded) and not _broken(start.simulation, Scenario()):
+        if try_drain_and_uncordon(start, crowded) and not _broken(start.simulation, Scenario()):
             yield start
 
 

@@ -78,7 +78,10 @@ class _Comparison:
     """The workloads and settings whose placements could not be listed. That is costly, and the same for each event."""
 
     def is_unusual(self, trace: Trace) -> bool:
-        """Whether the same simulations fail in its placement, but pass in all usual ones and in that of a dump.
+        """Whether a counterexample needs a placement of pods that the default scheduler avoids.
+
+        That is so if its event, when simulated, fails from the trace's placement, but recovers from each placement with
+        the scheduler's highest scores, and from that of a dump.
 
         This reassures the user, so it is false in any doubt. The failure shows that no rare order of steps is needed.
         """

@@ -23,7 +23,10 @@ def nodes_text(nodes: Mapping[NodeId, Node], machines: Mapping[NodeId, Machine])
 
 
 def pods_text(pods: Table[PodId, Pod], containers: Table[PodId, Container]) -> str:
-    """The same for each pod. A container may outlive its pod."""
+    """A table with a row for each pod: its status in the API server, and the real state of its container.
+
+    A deleted pod keeps its row while its container exists.
+    """
     rows = [("POD", "STATUS", "READY", "NODE", "CONTAINER")]
     for p in dict.fromkeys((*pods, *containers)):
         container = containers[p].state.value if p in containers else "-"

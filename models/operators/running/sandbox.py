@@ -91,7 +91,10 @@ class Sandbox:
     container: Container = field(factory=Container)
     on_empty_answer: Callable[[str], None] = lambda _name: None
     on_test: Callable[[Test, bool], bool] = lambda _test, usual: usual
-    """Gives the result of a test on an invented answer."""
+    """Decides a branch of the operator on a reply that the model has made up, as in `if reply == "ok"`.
+
+    Gets the kind of condition and its default outcome, and returns the outcome for this run.
+    """
     on_undescribed_call: Callable[[str, Sequence[object], Mapping[str, object]], None] = lambda _program, _a, _n: None
     """Gets the program, if it is one, and the arguments of a call of "anything". May raise TimeoutError."""
     programs: Mapping[str, Callable[..., object]] = field(factory=dict)
