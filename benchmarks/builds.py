@@ -54,6 +54,24 @@ def compare(path: Path, event: str | None, earlier: Sequence[Path], out: Path) -
     return bool(now.all_cells) and not (others and differing_cells(now, others[0]))
 
 
+def compare_charts(charts: Sequence[Path], earlier: Sequence[Path], out: Path) -> bool:
+    """Run `prove` on each chart with all builds. Return whether this one has the cells of the first of the others."""
+
+    def proved(chart: Path) -> list[Checked]:
+        reports = ((each, out / f"{chart.stem}-{n}.json") for n, each in enumerate((PROGRAM, *earlier)))
+        return at_once(*(Check(each, chart, event=None, report=report, command="prove") for each, report in reports))
+
+    now, *others = zip(*map(proved, charts), strict=True)
+    differences = []
+    for program, then in zip(earlier, others, strict=True):
+        print_ratio(f"CPU time, beside {program}", *(sum(each.cpu_seconds for each in own) for own in (now, then)))
+        pairs = zip(charts, now, then, strict=True)
+        lines = [f"{chart.stem}: {line}" for chart, one, other in pairs for line in differing_cells(one, other)]
+        print(f"  => {len(lines)} of {sum(len(each.all_cells) for each in now)} cells differ", *lines, sep="\n     ")
+        differences.append(lines)
+    return all(each.all_cells for each in now) and not (differences and differences[0])
+
+
 def until_the_first_cell(program: Path, dump: Path) -> Measured:
     """Check the loss of a worker until one cell is done."""
     words = Check(program, dump, event="worker-lost").words
@@ -83,6 +101,7 @@ def main() -> None:
     parser.add_argument("--folders", nargs="+", type=path, default=[], metavar="DIR", help="for --event all")
     parser.add_argument("--dumps", nargs="+", type=path, default=[], metavar="FILE", help="for --event worker-lost")
     parser.add_argument("--check-files", nargs="+", type=path, default=[], metavar="FILE", help="with their events")
+    parser.add_argument("--charts", nargs="+", type=path, default=[], metavar="FILE", help="for prove, one by one")
     parser.add_argument("--first-cell", nargs=2, type=path, metavar=("SMALL", "LARGE"), help="two dumps")
     parser.add_argument("--out", type=path, required=True, metavar="DIR", help="where to keep the JSON reports")
     options = parser.parse_args()
@@ -90,6 +109,8 @@ def main() -> None:
     rows = {"all": options.folders, "worker-lost": options.dumps, None: options.check_files}
     with tempfile.TemporaryDirectory() as scratch, chdir(scratch):
         are_equal = [compare(each, event, options.before, options.out) for event in rows for each in rows[event]]
+        if options.charts:
+            are_equal.append(compare_charts(options.charts, options.before, options.out))
         for program in (PROGRAM, *options.before) if options.first_cell else ():
             print_growth(program, *options.first_cell)
     sys.exit(0 if all(are_equal) else 1)

@@ -12,10 +12,10 @@ from measuring import Measured, measured_within, stay_on_one_core
 EXPLORE = ("explore", "--seed", "1", "--database", "none")
 
 
-def run(*words: str, python: str = sys.executable) -> Measured:
-    """Measure a command whose clock is its CPU time."""
+def run(*words: str, python: str = sys.executable, cpu_seconds: int = 700) -> Measured:
+    """Measure a command on one core, whose clock is its CPU time. Raises TooSlowError."""
     program = f"import sys, time; time.monotonic = time.process_time\n{COMMAND}"
-    return measured_within([python, "-c", program, *words], cpu_seconds=700)
+    return measured_within([python, "-P", "-c", program, *words], cpu_seconds=cpu_seconds)
 
 
 def options_for(argument: str) -> list[str]:

@@ -18,6 +18,8 @@ from pathlib import Path
 from attrs import frozen
 
 POLL_SECONDS = 0.002
+TICK_ERROR = 1.2
+"""The kernel applies a limit on CPU time by counting ticks. On a busy machine, it may overcount by this factor."""
 
 
 class TooSlowError(Exception):
@@ -86,7 +88,7 @@ def measured_within(command: Sequence[str], *, cpu_seconds: int, directory: Path
     """Like `measured`, with a limit on CPU seconds, which other programs on the machine do not use up."""
     limited = ["sh", "-c", f'ulimit -t {cpu_seconds} && exec "$@"', "sh", *command]
     done = measured(limited, seconds=20 * cpu_seconds, directory=directory)
-    if done.exit_code in (-signal.SIGKILL, -signal.SIGXCPU) and done.cpu_seconds > cpu_seconds - 1:
+    if done.exit_code in (-signal.SIGKILL, -signal.SIGXCPU) and done.cpu_seconds > cpu_seconds / TICK_ERROR - 1:
         raise TooSlowError(f"over {cpu_seconds}")
     return done
 

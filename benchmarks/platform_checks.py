@@ -9,7 +9,7 @@ from collections import Counter
 from collections.abc import Sequence
 from concurrent.futures import ThreadPoolExecutor
 from pathlib import Path
-from typing import Any
+from typing import Any, Literal
 
 from attrs import asdict, frozen
 from measuring import Measured, measured, on_cores
@@ -34,15 +34,16 @@ class Check:
     options: Sequence[str] = ()
     cores: int = 1
     event: str | None = "all"
-    """None if the path is a check file."""
+    """None if the path is a check file, or if `prove` asks its default questions."""
     report: Path | None = None
     """Where to keep the JSON report."""
+    command: Literal["check", "prove"] = "check"
 
     @property
     def words(self) -> list[str]:
         """The arguments."""
         asked = ["-f", str(self.path), "--event", self.event] if self.event else [str(self.path)]
-        return ["check", *asked, "--cores", str(self.cores), *self.options]
+        return [self.command, *asked, "--cores", str(self.cores), *self.options]
 
 
 @frozen(kw_only=True)

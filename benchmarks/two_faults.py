@@ -9,21 +9,14 @@ import sys
 from contextlib import suppress
 from itertools import product
 
-from applications import COMMAND
-from events import cost
-from measuring import Measured, TooSlowError, measured_within, stay_on_one_core
+from events import cost, run
+from measuring import TooSlowError, stay_on_one_core
 
+CHECK = ("check", "hello-server")
 EVENTS = ("control-plane-away", "container-crash", "worker-lost", "drain", "rollout")
 FAULTS = ("crash-container", "stop-control-plane", "kill-process", "crash-node", "reboot-node", "partition-node")
 MAX_UNITS = 4
 """A pair counts as decided if it gets PROVED or REFUTED within this time."""
-
-
-def checked(python: str, *options: str, cpu_seconds: int = 600) -> Measured:
-    """Measure a check whose clock is its CPU time. Raises TooSlowError."""
-    program = f"import sys, time; time.monotonic = time.process_time\n{COMMAND}"
-    command = [python, "-P", "-c", program, "check", "hello-server", "--cores=1", *options]
-    return measured_within(command, cpu_seconds=cpu_seconds)
 
 
 def print_pairs(python: str, unit: float) -> None:
@@ -32,7 +25,7 @@ def print_pairs(python: str, unit: float) -> None:
     for event, fault in product(EVENTS, FAULTS):
         answer = "no answer"
         with suppress(TooSlowError):
-            done = checked(python, f"--event={event}", f"--fault={fault}=1", cpu_seconds=math.ceil(limit))
+            done = run(*CHECK, f"--event={event}", f"--fault={fault}=1", python=python, cpu_seconds=math.ceil(limit))
             answer = f"exit code {done.exit_code} in {cost(done, unit)}"
             decided += done.exit_code in (0, 1) and done.cpu_seconds <= limit
         print(f"  {event} and {fault}: {answer}", flush=True)
@@ -45,7 +38,7 @@ def main() -> None:
     parser.add_argument("--before", metavar="PYTHON", help="the Python of another build")
     options = parser.parse_args()
     stay_on_one_core()
-    unit = statistics.median(checked(sys.executable, "--event=all").cpu_seconds for _ in range(3))
+    unit = statistics.median(run(*CHECK, "--event=all").cpu_seconds for _ in range(3))
     print(f"unit: {unit:.1f} s. Targets: 22 pairs, and 2 units and 200 MiB for control-plane-away and reboot-node")
     print_pairs(sys.executable, unit)
     if options.before:

@@ -174,6 +174,25 @@ def test_builds_keep_their_reports(checkout: Checkout, load: Any, tmp_path: Path
     assert load("builds").until_the_first_cell(program, dump).exit_code == 0
 
 
+@pytest.mark.slow
+def test_builds_compare_prove_on_charts(checkout: Checkout, load: Any, tmp_path: Path) -> None:
+    """Each build keeps its report, and a build has the same cells as itself."""
+    program, chart = Path(sys.executable).with_name("clusterproof"), checkout.root / "benchmarks" / "web.yaml"
+
+    assert load("builds").compare_charts([chart], [program], tmp_path)
+    assert len([*tmp_path.glob("web-?.json")]) == 2
+
+
+@pytest.mark.slow
+def test_a_cell_of_a_service_has_its_limit(checkout: Checkout, load: Any) -> None:
+    """A cell counts as decided only if its command ends in time."""
+    services, chart = load("services"), checkout.root / "benchmarks" / "web.yaml"
+    words = ("prove", str(chart), "--event=container-crash", "--try-fixes=off")
+
+    assert services.verdict_of(services.PROGRAM, 100, *words) == "PROVED"
+    assert services.verdict_of(services.PROGRAM, 0.001, *words) == ""
+
+
 def test_page_shows_the_kept_numbers(checkout: Checkout, load: Any) -> None:
     """The tables in benchmarks/README.md show the numbers in benchmarks/results."""
     page, text = load("page"), (checkout.root / "benchmarks" / "README.md").read_text()
