@@ -1,0 +1,3 @@
+manifests: [manifests/stock.yaml]
+events: rollout
+scope: {model: 0.10}

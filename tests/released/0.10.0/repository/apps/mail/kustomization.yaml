@@ -1,0 +1,2 @@
+# One of these files is missing.
+resources: [app.yaml, gone.yaml]
