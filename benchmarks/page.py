@@ -20,14 +20,14 @@ def renew() -> None:
     page = Path(__file__).parent / "README.md"
     page.write_text(with_tables(page.read_text(encoding="utf-8")), encoding="utf-8")
     pictures.draw_side_by_side(_rows(), TITLES, DOCS / "pictures" / "side-by-side.svg")
-    pictures.draw_growth(_growth_rows(), DOCS / "pictures" / "growth.svg")
     pictures.draw_cores(_cores_rows(), DOCS / "pictures" / "cores.svg")
 
 
 def with_tables(text: str) -> str:
     """Return the page with tables of the saved measurements."""
     text = with_table(text, "side-by-side", tables.as_markdown(tables.side_by_side(_rows(), TITLES)))
-    text = with_table(text, "growth", tables.as_markdown(tables.growth(_growth_rows())))
+    growth = read_rows(RESULTS / "growth.csv", GrowthRow)
+    text = with_table(text, "growth", tables.as_markdown(tables.growth(growth)))
     questions = read_rows(RESULTS / "questions.csv", GrowthRow)
     text = with_table(text, "questions", tables.as_markdown(tables.growth(questions, tables.QUESTIONS)))
     commands = read_rows(RESULTS / "commands.csv", CoresRow)
@@ -41,10 +41,6 @@ def _cores_rows() -> list[CoresRow]:
 
 def _rows() -> list[Row]:
     return read_rows(RESULTS / "side_by_side.csv", Row)
-
-
-def _growth_rows() -> list[GrowthRow]:
-    return read_rows(RESULTS / "growth.csv", GrowthRow)
 
 
 def with_table(text: str, name: str, table: str) -> str:

@@ -6,7 +6,7 @@ from collections.abc import Mapping, Sequence
 from pathlib import Path
 from typing import Any
 
-from rows import CoresRow, GrowthRow, Row
+from rows import CoresRow, Row
 
 COLOURS = ["#0b6e4f", "#c44536", "#e8998d", "#2f6690", "#81a4cd", "#8a8a8a"]
 MARKERS = ["o", "s", "^"]
@@ -28,29 +28,6 @@ def draw_side_by_side(rows: Sequence[Row], titles: Mapping[str, str], path: Path
     axes.set_yscale("log")
     axes.set_ylabel("generated steps per CPU second")
     axes.legend(loc="upper center", bbox_to_anchor=(0.5, 1.14), ncols=len(peers), frameon=False)
-    _save(figure, path)
-
-
-def draw_growth(rows: Sequence[GrowthRow], path: Path) -> None:
-    """Draw CPU seconds: a panel for each size that grows, a line for each command.
-
-    A hollow mark is a check that its bound stopped.
-    """
-    curves = list(dict.fromkeys(row.curve for row in rows))
-    commands = dict.fromkeys(row.command for row in rows)
-    figure, all_axes = _figure(1, len(curves), width=2.2 * len(curves), height=3.2)
-    for axes, curve in zip(all_axes, curves, strict=True):
-        for command, colour, marker in zip(commands, COLOURS, MARKERS, strict=False):
-            own = [row for row in rows if (row.curve, row.command) == (curve, command)]
-            values, seconds = [str(row.value) for row in own], [row.cpu_seconds for row in own]
-            axes.plot(values, seconds, label=command, color=colour, marker=marker)
-            if own[-1].undetermined:
-                axes.plot(values[-1], seconds[-1], color=colour, marker=marker, markerfacecolor="white")
-        axes.set_yscale("log")
-        axes.set_title(curve.replace(" (", "\n("), fontsize=9)
-    all_axes[0].set_ylabel("CPU seconds")
-    all_axes[0].yaxis.set_major_formatter("{x:g}")
-    figure.legend(*all_axes[0].get_legend_handles_labels(), loc="outside lower center", ncols=2, frameon=False)
     _save(figure, path)
 
 
