@@ -15,9 +15,9 @@ from clusterproof.checker.search.engines.termination import engine
 from clusterproof.checker.search.engines.termination.reduced_steps import DeclinedError, ReducedSteps
 from clusterproof.checker.search.engines.termination.upholding import Upholding
 from clusterproof.models.kubernetes.components import endpointslice_controller, faults, kube_proxy, kubelet
+from clusterproof.models.kubernetes.property_names import SURVIVE
 from clusterproof.models.kubernetes.recovery import answering_services
 from clusterproof.models.kubernetes.recovery.answering_services import AVAILABLE, early_steps, upheld
-from clusterproof.models.kubernetes.recovery.second_faults import SURVIVE
 from clusterproof.models.kubernetes.state import Cluster, EndpointCondition
 from clusterproof.testing import built_in, plant, system_from
 
