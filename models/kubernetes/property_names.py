@@ -3,3 +3,4 @@
 from __future__ import annotations
 
 SURVIVE = "running-workloads-survive-control-plane-loss"
+AVAILABLE = "service-available"

@@ -121,8 +121,8 @@ def test_own_and_replaced_actions_keep_the_general_engines():
     ("faults", "why"),
     [
         ({LOST: 1, OUTAGE: {"budget": 1, "heals": False}}, "before its reports"),
-        ({LOST: 1, "ignore-sigterm": 1}, "has no declaration"),
-        ({LOST: 1, OUTAGE: 2}, "nor two different ones"),
+        ({LOST: 1, "ignore-sigterm": 1}, "does not cover"),
+        ({LOST: 1, OUTAGE: 2}, "each happen once"),
     ],
 )
 def test_other_faults_are_declined(faults, why):

@@ -30,7 +30,8 @@ from clusterproof.checker.search.engines import choice
 from clusterproof.checker.search.engines.termination import engine
 from clusterproof.checker.search.engines.termination.reduced_steps import DeclinedError
 from clusterproof.models.kubernetes.components.endpoints import is_answered
-from clusterproof.models.kubernetes.recovery.answering_services import AVAILABLE, is_routed_to, upholds
+from clusterproof.models.kubernetes.property_names import AVAILABLE
+from clusterproof.models.kubernetes.recovery.answering_services import is_routed_to, upholds
 from clusterproof.models.kubernetes.recovery.second_faults import control_plane_runs
 from clusterproof.models.kubernetes.state import Cluster
 from clusterproof.models.kubernetes.state.names import ServiceId

@@ -15,9 +15,9 @@ from clusterproof.checker.search.engines.termination import engine
 from clusterproof.checker.search.engines.termination.reduced_steps import DeclinedError, ReducedSteps
 from clusterproof.checker.search.engines.termination.upholding import Upholding
 from clusterproof.models.kubernetes.components import endpointslice_controller, faults, kube_proxy, kubelet
-from clusterproof.models.kubernetes.property_names import SURVIVE
+from clusterproof.models.kubernetes.property_names import AVAILABLE, SURVIVE
 from clusterproof.models.kubernetes.recovery import answering_services
-from clusterproof.models.kubernetes.recovery.answering_services import AVAILABLE, early_steps, upheld
+from clusterproof.models.kubernetes.recovery.answering_services import early_steps, upheld
 from clusterproof.models.kubernetes.state import Cluster, EndpointCondition
 from clusterproof.testing import built_in, plant, system_from
 
@@ -163,8 +163,8 @@ def system_with(budgets, properties=(AVAILABLE,), described="deployment 1 no-pro
         ({PARTITION: 1, OUTAGE: 1}, [AVAILABLE], "does not cover the fault partition-node"),
         ({LOST: 1, KILL: 1}, [AVAILABLE], "crash-node together with kill-process"),
         ({LOST: 1, OUTAGE: {"budget": 1, "heals": False}}, [AVAILABLE], "before its reports"),
-        ({LOST: 1, OUTAGE: 1}, [AVAILABLE, SURVIVE], "checked together"),
-        ({LOST: 1, OUTAGE: 1}, [AVAILABLE, "endpoints-eventually-right"], "may tell equal states apart"),
+        ({LOST: 1, OUTAGE: 1}, [AVAILABLE, SURVIVE], f"property {SURVIVE}"),
+        ({LOST: 1, OUTAGE: 1}, [AVAILABLE, "endpoints-eventually-right"], "property endpoints-eventually-right"),
     ],
 )
 def test_other_questions_are_declined(budgets, properties, why):

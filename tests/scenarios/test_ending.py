@@ -12,6 +12,7 @@ from clusterproof.checker.answering import check_trials
 from clusterproof.checker.check import early_runs
 from clusterproof.checker.check.complete import check_system
 from clusterproof.checker.results.verdict import Verdict
+from clusterproof.checker.search.engines.termination import depth_first
 
 pytestmark = [pytest.mark.slow, pytest.mark.usefixtures("in_empty_folder")]
 
@@ -114,6 +115,20 @@ def test_a_refuted_run_ends_unless_findings_are_expected():
     assert (ended.code, known.code, accepted.code) == (1, 0, 0)
     assert {each.cell()["verdict"] for each in (ended, known, accepted)} == {"REFUTED"}
     assert states_of(ended) < states_of(known) == states_of(accepted)
+
+
+def test_the_fast_proof_ends_once_all_is_refuted(monkeypatch):
+    """It goes on while it is small, for an accepted finding, and for a Service that is not refuted."""
+    question = "check --event rollout --fault stop-control-plane=1 --property service-available --workers 2"
+    flawed = workload(replicas=2, strategy={"rollingUpdate": {"maxSurge": 1, "maxUnavailable": 1}}), service()
+    whole = run_on(question, *flawed)
+    monkeypatch.setattr(depth_first, "LARGE_STATES", 10)
+
+    ended, accepted = (run_on(f"{question} {more}", *flawed) for more in ("", "--accept web:rollout"))
+    mended = run_on(question, workload(replicas=2), service())
+
+    assert [each.code for each in (whole, ended, accepted, mended)] == [1, 1, 0, 0]
+    assert states_of(ended) < states_of(whole) == states_of(accepted)
 
 
 @pytest.mark.usefixtures("soon_large")

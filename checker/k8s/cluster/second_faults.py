@@ -7,7 +7,7 @@ import attrs
 from clusterproof.checker.request.command_lines import command_of
 from clusterproof.checker.request.request import UPGRADES, FaultChoice, Request
 from clusterproof.models.kubernetes.check_scope import DEFAULT_FAULTS
-from clusterproof.models.kubernetes.recovery.answering_services import AVAILABLE
+from clusterproof.models.kubernetes.property_names import AVAILABLE
 from clusterproof.wording import dashed, some_of
 
 

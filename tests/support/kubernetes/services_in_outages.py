@@ -17,7 +17,7 @@ from clusterproof.checker.search.engines.termination.random_runs import MissedSt
 from clusterproof.checker.search.engines.termination.reduced_steps import DeclinedError
 from clusterproof.checker.search.shared.options import Options
 from clusterproof.checker.search.shared.stopping import Watchdog
-from clusterproof.models.kubernetes.recovery.answering_services import AVAILABLE
+from clusterproof.models.kubernetes.property_names import AVAILABLE
 
 ROLLOUT, DRAIN = "rollout", "drain"
 EVENTS = {ROLLOUT: "rollout", DRAIN: "drain", CRASH: "container-crash", LOST: "worker-lost", REBOOT: "worker-lost"}

@@ -17,7 +17,7 @@ from clusterproof.checker.search.shared.search_options import Progress
 from clusterproof.data_classes import define
 from clusterproof.event_names import shown_event
 from clusterproof.models.kubernetes.couplings import couplings
-from clusterproof.models.kubernetes.recovery.answering_services import AVAILABLE
+from clusterproof.models.kubernetes.property_names import AVAILABLE
 from clusterproof.system import Bounds
 from clusterproof.wording import some_of
 
