@@ -7,7 +7,7 @@ from pathlib import Path
 
 import pytest
 from support.harness.commands import run_on
-from support.kubernetes.builder import apart, app, budget, pause
+from support.kubernetes.builder import apart, app, budget, pause, quota
 
 from clusterproof.checker.render.drawing.shapes import Label
 from clusterproof.checker.render.itf import read_trace
@@ -28,8 +28,7 @@ def web(replicas: int = 2, *, surge: int = 1, unavailable: int = 0, **fields: ob
 ONE_DOWN = web(surge=0, unavailable=1)
 FLAWS = {
     "frozen-one-down": (ROLLOUT, [ONE_DOWN], "unknown-cause"),
-    "frozen-one-replica": (ROLLOUT, [web(1)], "single-replica"),
-    "frozen-apart": (ROLLOUT, [web(surge=0, unavailable=1, pod=apart())], "unknown-cause"),
+    "frozen-one-replica": (ROLLOUT, [web(1)], "unknown-cause"),
     "frozen-stateful-set": (ROLLOUT, [app(kind="StatefulSet", replicas=2)], "unknown-cause"),
     "frozen-drain": (f"check --event drain {OUTAGE} --workers 2", [web(), budget(minAvailable=1)], "unknown-cause"),
 }
@@ -37,7 +36,7 @@ FLAWS = {
 
 @pytest.mark.parametrize("name", FLAWS)
 def test_the_cause_is_told_and_its_fix_is_proved(name: str, snapshot: Callable[[str, str], None]) -> None:
-    """Each flaw has a fix of its own, and the picture has a lane for the endpoints."""
+    """Each flaw has a fix, and the picture has a lane for the endpoints."""
     command, objects, code = FLAWS[name]
     ran = run_on(f"{command} --try-fixes=on --out traces", *objects)
     (trace,) = map(read_trace, Path("traces").glob("*.json"))
@@ -49,6 +48,22 @@ def test_the_cause_is_told_and_its_fix_is_proved(name: str, snapshot: Callable[[
     labels = [each.text for each in layout_of(trace.outage).shapes if isinstance(each, Label)]
     lane = labels[labels.index("endpoints") : labels.index("availability")]
     snapshot(f"{name}.txt", "\n".join([ran.out, " | ".join(lane), ""]))
+
+
+@pytest.mark.parametrize(
+    "objects",
+    [
+        [web(surge=0, unavailable=1, pod=apart())],
+        [web(1, pod=apart())],
+        [ONE_DOWN, quota({"pods": 2})],
+    ],
+    ids=["apart", "one-apart", "quota"],
+)
+def test_the_fix_needs_no_room_for_another_pod(objects: list[object]) -> None:
+    """The rollout still finishes with it, where a surge or a second replica would make it hang."""
+    ran = run_on(f"{ROLLOUT} --property recovery --try-fixes=on", *objects)
+
+    assert (ran.code, [each["effect"] for each in ran.data["fixes"]]) == (1, ["proved"])
 
 
 @pytest.mark.parametrize(

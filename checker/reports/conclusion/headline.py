@@ -79,15 +79,16 @@ def added_faults(outcome: ReportData) -> str:
     """The faults that the user has added to each event, as words that follow "with"; empty without any."""
     faults = {name: each for name, each in outcome.subject.request.faults.items() if each.budget}
     if len(faults) > MAX_EVENTS:
-        return counted(len(faults), "further fault")
+        return f"{counted(len(faults), 'further fault')} where possible"
     return series([_fault_words(name, each) for name, each in faults.items()]) if faults else ""
 
 
 def _fault_words(name: str, fault: FaultChoice) -> str:
     from clusterproof.checker.k8s.recovery.questions import OUTAGE  # loads the model
 
-    if name != OUTAGE:
-        return f"the fault {name}" if fault.budget == 1 else f"the fault {name} {times(fault.in_language)}"
+    if name != OUTAGE:  # a cluster may lack what it needs, such as an init container
+        named = f"the fault {name}" if fault.budget == 1 else f"the fault {name} {times(fault.in_language)}"
+        return f"{named} where possible"
     if fault.budget == 1:
         return "an outage of the control plane"
     return f"{'any number of' if fault.budget == 'unbounded' else fault.budget} outages of the control plane"
