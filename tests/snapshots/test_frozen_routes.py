@@ -83,7 +83,7 @@ def test_other_flaws_keep_their_causes(manifests: str, code: str) -> None:
 
 
 def test_a_pass_names_its_faults(snapshot: Callable[[str, str], None], monkeypatch: pytest.MonkeyPatch) -> None:
-    """The page and the Markdown have the words of the terminal. A fault that is turned off is not named."""
+    """The page and the Markdown have the words of the terminal, which names no fault that is turned off."""
     monkeypatch.setenv("GITHUB_ACTIONS", "true")
     monkeypatch.setenv("GITHUB_STEP_SUMMARY", "summary.md")
     ran = run_on(f"{ROLLOUT} --html page.html", web())

@@ -8,12 +8,7 @@ from clusterproof.checker.request.command_lines import command_of
 from clusterproof.checker.request.request import UPGRADES, FaultChoice, Request
 from clusterproof.models.kubernetes.check_scope import DEFAULT_FAULTS
 from clusterproof.models.kubernetes.property_names import AVAILABLE
-from clusterproof.wording import dashed, some_of
-
-
-def asks_for_availability(request: Request) -> bool:
-    """Whether the user has named service-available. Fewer replicas answer another question then: one pod fails it."""
-    return AVAILABLE in map(dashed, request.properties)
+from clusterproof.wording import some_of
 
 
 def advice_on_faults(asked: Request, request: Request) -> str:
@@ -44,7 +39,8 @@ def _advice(request: Request, explored: Request) -> str:
     named = [name for name, each in request.faults.items() if each.budget]
     if not named:
         return ""
-    ways = "a random search" if asks_for_availability(request) else "fewer replicas, or a random search"
+    # For a Service, fewer replicas answer another question, because one pod fails it.
+    ways = "a random search" if request.names_property(AVAILABLE) else "fewer replicas, or a random search"
     return (
         f"With {some_of(named)}, this search has more than one disruption. It tries all orders of steps, which may "
         f"need gigabytes. Try {ways}: {command_of(explored, 'explore')}"

@@ -10,7 +10,7 @@ from clusterproof.checker.reports.conclusion.reason import OF_STRICT, Reason
 from clusterproof.checker.reports.conclusion.report_data import ReportData
 from clusterproof.checker.reports.diagnostics.diagnostic import Diagnostic, Level
 from clusterproof.checker.request.omissions import unread_count
-from clusterproof.checker.request.request import FaultChoice, times
+from clusterproof.checker.request.request import OUTAGE, FaultChoice, times
 from clusterproof.checker.results.cell import COMBINED, LIMITED, NONE_FOUND, NOT_ASKED, SIMULATED, UNCHANGED, EventCell
 from clusterproof.event_names import shown_event
 from clusterproof.wording import counted, paragraph, series
@@ -84,8 +84,6 @@ def added_faults(outcome: ReportData) -> str:
 
 
 def _fault_words(name: str, fault: FaultChoice) -> str:
-    from clusterproof.checker.k8s.recovery.questions import OUTAGE  # loads the model
-
     if name != OUTAGE:  # a cluster may lack what it needs, such as an init container
         named = f"the fault {name}" if fault.budget == 1 else f"the fault {name} {times(fault.in_language)}"
         return f"{named} where possible"

@@ -6,7 +6,7 @@ from collections.abc import Collection, Iterator, Sequence
 
 from attrs import field
 
-from clusterproof.checker.k8s.cluster.second_faults import advice_on_event, asks_for_availability
+from clusterproof.checker.k8s.cluster.second_faults import advice_on_event
 from clusterproof.checker.k8s.recovery.plan import WorkloadGroup
 from clusterproof.checker.k8s.recovery.questions import with_questions
 from clusterproof.checker.k8s.recovery.searches.event_search import EventSearch
@@ -46,7 +46,7 @@ class LongSearches:
             if search.group not in self._advised:
                 self._advised.add(search.group)
                 self.line.advise(" ".join(_sentences(search, has_failed=search.group in self.failed)))
-            if each.obstacle and asks_for_availability(search.plan.request):
+            if each.obstacle and search.plan.request.names_property(AVAILABLE):
                 self._name_obstacle(search, each.obstacle)
             if progress.is_breadth_first:
                 self._name_faults(search)
