@@ -1,1 +1,0 @@
-"""The old place of `checker/reports/`, for programs that import from it."""
