@@ -1,6 +1,6 @@
 """The command line: its options, and commands that parse them, call one job and print the report.
 
-A command loads its job late, so that `--help` stays quick. Released options keep working, and a mistake of the user is
+A command loads its job late, so that `--help` stays quick. A mistake of the user is
 one line without a traceback.
 """
 

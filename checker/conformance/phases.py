@@ -161,7 +161,9 @@ def _search(tester: Tester, threads: int, steps: int, seed: int) -> Mismatch | N
     test = os.environ.get("PYTEST_CURRENT_TEST", "")
     key = f"clusterproof.conformance {test} {getattr(tester.make, '__qualname__', '')}".encode()
     for saved in list(database.fetch(key)) if database else ():
-        if (again := tester.along(_remembered(tester, saved)).failure) is not None:
+        if (moves := _remembered(tester, saved)) is None:
+            continue
+        if (again := tester.along(moves).failure) is not None:
             return _error(tester, again, "by an earlier test, and again now")[0]
         if database:
             database.delete(key, saved)
@@ -192,12 +194,12 @@ def _refuse_empty_test(tester: Tester) -> None:
         raise DriverError(message + '  write Component(..., urgent=False) in the specification, or skip=["wait"]')
 
 
-def _remembered(tester: Tester, saved: bytes) -> list[Move]:
-    """The calls of an earlier failure; none if the specification no longer has them."""
+def _remembered(tester: Tester, saved: bytes) -> list[Move] | None:
+    """The calls of an earlier failure; None if this release or this specification cannot read them."""
     try:
         return _written(tester, json.loads(saved))
     except (DriverError, ValueError, TypeError):
-        return []
+        return None
 
 
 def _error(tester: Tester, failure: Failure, found: str) -> tuple[Mismatch, bool]:

@@ -77,13 +77,12 @@ class CounterexampleStore:
     system: str
 
     def recall(self, property_name: str, object_name: str) -> Iterator[tuple[bytes, StoredCounterexample]]:
-        """The stored counterexamples for a property and object, in a fixed order. Unreadable ones are deleted."""
-        key = self._key(property_name, object_name)
-        for data in sorted(self.database.fetch(key)):
-            stored = StoredCounterexample.from_bytes(data)
-            if stored is None:
-                self.database.delete(key, data)
-            else:
+        """The stored counterexamples for a property and object, in a fixed order.
+
+        An entry that cannot be read stays in the database, because another release may have written it.
+        """
+        for data in sorted(self.database.fetch(self._key(property_name, object_name))):
+            if (stored := StoredCounterexample.from_bytes(data)) is not None:
                 yield data, stored
 
     def keep(self, example: Counterexample, settings: Mapping[str, str], start: int) -> bytes:
@@ -108,7 +107,7 @@ class DatabaseSection(ExampleDatabase):
         self._whole, self._prefix = whole, prefix
 
     def fetch(self, key: bytes) -> Iterable[bytes]:
-        """Its own entries, and those of no section, as from the command line and from earlier releases."""
+        """Its own entries, and those of no section, which the command line writes."""
         return sorted({*self._whole.fetch(self._prefix + key), *self._whole.fetch(key)})
 
     def save(self, key: bytes, value: bytes) -> None:

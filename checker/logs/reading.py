@@ -13,7 +13,6 @@ import enum
 import io
 import json
 import math
-import re
 import sys
 from collections import deque
 from collections.abc import Callable, Iterator, Mapping
@@ -47,7 +46,6 @@ _TYPES: Mapping[str, tuple[tuple[type, ...], str]] = {
     "ok": ((bool,), "true, false for a refusal, or null for no answer"),
     "process": ((str, int), "a name or a number"),
 }
-_UNDECODED = re.compile("[\udc80-\udcff]")
 _TIMES = ("time", "start", "end")
 KEYS = (*_TYPES, "result", *_TIMES)
 
@@ -55,10 +53,9 @@ KEYS = (*_TYPES, "result", *_TIMES)
 def lines_of(file: str) -> Iterator[tuple[int, str]]:
     """The lines that are not blank, with their numbers. The file may be UTF-8, -16 or -32; "-" is standard input."""
     with contextlib.ExitStack() as stack:
-        source: Any = sys.stdin.buffer if file == "-" else stack.enter_context(Path(file).open("rb"))
-        content = source if hasattr(source, "peek") else io.BufferedReader(source)
-        encoding = json.detect_encoding(content.peek(4)[:4])
-        text = io.TextIOWrapper(content, encoding, "surrogateescape" if "utf-8" in encoding else "replace")
+        content: Any = sys.stdin.buffer if file == "-" else stack.enter_context(Path(file).open("rb"))
+        # A stray byte must not stop a user's function from reading a line, nor make two values equal.
+        text = io.TextIOWrapper(content, json.detect_encoding(content.peek(4)), "backslashreplace")
         stack.callback(text.detach)
         for number, line in enumerate(iter(lambda: text.readline(MAX_LINE + 1), ""), start=1):
             if len(line) > MAX_LINE:
@@ -82,13 +79,11 @@ def records_of(file: str, parse: Parse | None) -> Iterator[tuple[int, Any]]:
 
 
 def _decoded(line: str, place: str) -> Any:
-    if _UNDECODED.search(line):
-        raise UsageError.at(place, "the line is not text in UTF-8 or UTF-16; convert the file")
     try:
         return json.loads(line)
     except (ValueError, RecursionError) as error:
         problem = f"{error.msg} (column {error.colno})" if isinstance(error, json.JSONDecodeError) else one_line(error)
-        advice = "write one object on each line, or translate the lines with --parse FILE.py:function"
+        advice = "write one object on each line, in UTF-8, or translate the lines with --parse FILE.py:function"
         raise UsageError.at(place, f"the line is not JSON: {problem}; {advice}") from None
 
 

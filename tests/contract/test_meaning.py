@@ -236,13 +236,6 @@ def test_a_caught_lookup_hides_no_later_error() -> None:
         check_system(desk(borrow))
 
 
-def test_an_untimed_trace_needs_no_step_for_a_timer() -> None:
-    """Traces in which a timer is due without a step of its own still replay."""
-    system = desk(late_write, start=TIMERS, timing="untimed")
-
-    assert replay(system, ["clerk.late_write()"])[-1].bad
-
-
 def test_the_text_of_a_serial_number_is_refused() -> None:
     """A field cannot hold the digits of a serial number."""
 

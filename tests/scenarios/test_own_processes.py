@@ -276,8 +276,8 @@ def test_explore_replay_and_pin(tmp_path):
     steps = eval(call, {"replay": lambda _, steps, **__: steps, "system": None})
     assert not all(states[-1].machines[n].up for n in WORKERS)
     with pytest.raises(PropertyFailed, match="REFUTED"):
-        assert_fixed(flawed, steps, property_name=stops_empty.name, simulated=True)
-    assert_fixed(mended, steps, property_name=stops_empty.name, simulated=True)
+        assert_fixed(flawed, steps, property_name=stops_empty.name)
+    assert_fixed(mended, steps, property_name=stops_empty.name)
 
 
 @pytest.mark.parametrize(("search", "ids"), [(check, ("worker-2",)), (explore, ("worker-1", "worker-2"))])

@@ -4,8 +4,7 @@ The scheduler's filters apply only when a pod is bound. After a drain, a cordon 
 where no first deployment would put them. A check of events plays that placement in its scenarios.
 
 Nothing is proved about pods that do not fit there with the size of new pods, or that a taint evicts. The same holds for
-a Deployment with surplus pods, if it has a required spread or affinity, or a pod on a closed node. The setting
-`recovery` of pinned tests turns this start off.
+a Deployment with surplus pods, if it has a required spread or affinity, or a pod on a closed node.
 """
 
 from collections.abc import Callable, Iterator
@@ -53,7 +52,7 @@ def _also_as_dumped(
     remember: Callable[[Compiled], object],
     **sampling: int,
 ) -> StableStates:
-    """The placement of the dump comes last, because traces name their initial state by its number."""
+    """The placements of a search, and that of the dump unless the scheduler can make it."""
     found = search(fault_free, keep_going=keep_going, remember=remember, **sampling)
     is_later_version = bool(fault_free.initial_states[0].kubectl.applied)
     if not found.complete or found.endless or is_later_version or sampling.get("samples") == 1:

@@ -1,4 +1,4 @@
-"""The limits for what the preset `events` makes up although the manifests ask for something else."""
+"""The limits for what a preset makes up although the manifests ask for something else."""
 
 from __future__ import annotations
 

@@ -24,7 +24,7 @@ from clusterproof.wording import counted, dashed
 
 
 def without_unused_objects(inputs: Inputs, request: Request) -> Inputs:
-    """The inputs of a check without own actions. Below the limit they stay whole, as stored traces expect."""
+    """The inputs of a check without own actions. Below the limit they stay whole, so each object gets its verdicts."""
     has_own_properties = any(dashed(each) not in CATALOGUE for each in request.properties)
     total = len(objects_to_check(inputs.applied))
     if total <= MAX_OBJECTS or has_own_properties:

@@ -2,7 +2,7 @@
 
 The clock can advance in one of its states, or the loop stalls a timer (see `graphs/stalling.py`).
 Such a loop refutes nothing. But it may lie beside a real counterexample, in which the same steps take some time. Random
-walks meet timeless loops because they serve the clock last, and the traces of earlier releases contain them.
+walks meet timeless loops because they serve the clock last.
 """
 
 from __future__ import annotations

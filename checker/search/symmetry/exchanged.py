@@ -6,7 +6,6 @@ models. Nothing is known about a user's function, so a system that has one gets 
 
 from __future__ import annotations
 
-import math
 from collections.abc import Iterable, Iterator, Mapping, Sequence
 from typing import Any
 
@@ -67,12 +66,11 @@ def with_exchanged_states(system: System[Any], *, always: bool = False) -> Syste
     return attrs.evolve(_starting_from(system, compiled, rows), exchanged={})
 
 
-def with_every_place_of(system: System[Any], hint: Any, names: Iterable[str], limit: float = math.inf) -> System[Any]:
+def with_every_place_of(system: System[Any], hint: Any, names: Iterable[str]) -> System[Any]:
     """The system plus the initial states in which each named id is swapped with each equal one.
 
     Recorded steps may start in a state that the system now represents under other names.
-
-    limit: an id keeps its places if the states could become more than this.
+    An id keeps its places if the states could become more than MAX_STATES.
     """
     system, wanted = with_exchanged_states(system), set(names)
     groups = [ids for ids in system.exchanged.get(hint, ()) if not wanted.isdisjoint(ids)]
@@ -82,7 +80,7 @@ def with_every_place_of(system: System[Any], hint: Any, names: Iterable[str], li
     rows = dict.fromkeys(compiled.initial_rows())
     for ids in groups:
         for one in (identity for identity in ids if identity in wanted):
-            if len(rows) * len(ids) > limit:
+            if len(rows) * len(ids) > MAX_STATES:
                 break
             swaps = ({one: other, other: one} for other in ids if other != one)
             exchanges = [Renamer(compiled, _renaming(hint, ids, swap)) for swap in swaps]

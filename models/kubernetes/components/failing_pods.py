@@ -17,7 +17,7 @@ from clusterproof.models.kubernetes.state.scope import ClusterScope, config_maps
 def crash_loop(scope: ClusterScope, spec: PodSpec) -> EarlyKill | None:
     """The probe that kills the containers of a pod after each start. They count as exited, so a cluster can rest.
 
-    The default startup time is a guess, and stored traces name it. So it kills nothing.
+    The default startup time is a guess, so it kills nothing.
     """
     if not scope.starts_may_fail or spec.restart_policy != "Always":
         return None

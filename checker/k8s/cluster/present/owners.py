@@ -29,11 +29,6 @@ def pods_by_workload(workloads: Sequence[Workload], manifests: api.Manifests) ->
     return found
 
 
-def listed_pods(manifests: api.Manifests, topology: api.Topology) -> list[PodStatus]:
-    """The pods among the manifests and in the file of the nodes, each once."""
-    return [*{(each.namespace, each.name): each for each in (*topology.status.pods, *manifests.status.pods)}.values()]
-
-
 def own_and_other_pods(
     manifests: api.Manifests, pods: Sequence[PodStatus], *, only_active: bool = False
 ) -> tuple[dict[str, list[PodStatus]], list[PodStatus]]:

@@ -131,7 +131,7 @@ def restart_of_all(site: Site) -> Iterator[EventStep]:
     lost = EventStep(action=kubectl.delete_pod, tells=Phrase("its pod is lost", "its {n} pods are lost"))
     pods = [p for each in site.workloads if not isinstance(each, api.Pod) for p in site.pods.get(full_name(each), ())]
     yield from (attrs.evolve(lost, arguments=(p,), is_optional=True) for p in pods)
-    # A webhook can refuse a deletion, but no loss. The deletions come first, because stored traces have them.
+    # A webhook can refuse a deletion, but no loss. The loss comes last, because it also strikes other workloads.
     yield EventStep(
         action=faults.lose_all_pods,
         only_if=partial(_webhook_keeps_any, pods),

@@ -6,7 +6,7 @@ from functools import cached_property
 import attrs
 
 from clusterproof.checker.k8s.cluster.facts.other_owners import other_owners
-from clusterproof.checker.k8s.cluster.present.owners import listed_pods, own_and_other_pods
+from clusterproof.checker.k8s.cluster.present.owners import own_and_other_pods
 from clusterproof.checker.k8s.recovery.account.hindrances import shrinking_rows
 from clusterproof.checker.k8s.recovery.capacity.losses import CountedEvent
 from clusterproof.checker.k8s.recovery.caveats.spared_nodes import has_one_node, named_only_node
@@ -31,7 +31,7 @@ def owner_entries(plan: EventPlan, inputs: Inputs) -> Iterator[Entry]:
     manifests = inputs.applied[0]
     owners = _Owners(plan, shrinking_rows(plan.whole, manifests))
     read = {str(Ref.to(each)) for each in manifests.of_kinds(*WORKLOAD_KINDS)}
-    _, others = own_and_other_pods(manifests, listed_pods(manifests, inputs.topology))
+    _, others = own_and_other_pods(manifests, manifests.status.pods)
     running = grouped((str(each.workload_ref), each) for each in others if each.is_active and not each.is_mirror)
     unknown = [*_unknown_objects(manifests, running)]
     for event in asked_events(plan.request):

@@ -189,7 +189,7 @@ def test_standard_input_holds_manifests():
             {"settings": managed(workers="0")},
             "--set workers=0: invalid number of workers '0'; use 1 to 5000",
         ),
-        ({"settings": managed(zones="9")}, "--zones 9: the cluster has 2 workers; write at most 2"),
+        ({"settings": managed(workers="2", zones="9")}, "--zones 9: the cluster has 2 workers; write at most 2"),
         ({"settings": {"control_plane": "aws"}}, "control_plane"),
         ({"namespace": "empty"}, "web.yaml: nothing in namespace empty that can be checked"),
     ],

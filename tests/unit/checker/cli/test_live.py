@@ -178,7 +178,7 @@ def test_no_pod_is_both_live_and_in_the_file_of_nodes(here: Path) -> None:
     run_elsewhere(here, pod("api-a", "n1"), pod("api-c", "n1"))
     texts = {"--live": read_cluster("--live", "default", with_nodes=False), "nodes": as_text(node("n1"), *pods)}
 
-    inputs = read_files(Request(manifests=("--live",), nodes="nodes", texts=texts), with_operators=False)
+    inputs = read_files(Request(manifests=("--live",), nodes="nodes", texts=texts))
 
     assert [each.name for each in inputs.applied[0].status.pods] == ["api-a", "api-c", "db-a"]
 

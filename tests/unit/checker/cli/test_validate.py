@@ -139,7 +139,7 @@ def test_checks_have_bounds_that_logs_do_not(validate) -> None:
     [
         (b'{"action": "sell"', "the line is not JSON"),
         (b"[" * 100_000, "the line is not JSON"),
-        (b'{"action": "s\xe9ll"}', "the line is not text in UTF-8"),
+        (b'{"action": "s\xe9ll"}', "(column 14); write one object on each line, in UTF-8"),
         (b"[1]", "[1] is no event"),
         (b'{"action": "sel"}', "there is no action 'sel'; did you mean sell?"),
         (b'{"action": "sell", "args": {"itme": 1}}', "sell: there is no argument 'itme'; did you mean item?"),

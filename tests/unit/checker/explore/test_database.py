@@ -96,14 +96,16 @@ def test_a_memory_is_of_one_system_property_and_object():
     assert list(memory.recall("nothing-is-lost", "")) == []
 
 
-def test_what_cannot_be_read_is_deleted():
-    """Unreadable entries are deleted, and the others are still read."""
+def test_what_cannot_be_read_is_kept():
+    """Unreadable entries stay, also those of a later format, and the others are still read."""
     database = InMemoryExampleDatabase()
     memory = CounterexampleStore(database, "shop")
     example = example_of(context_of(shop(nothing_is_lost)), "worker[j0].start() machine.crash()", "no job is lost")
     memory.keep(example, {}, 0)
     (key,) = database.data
-    database.save(key, b"garbage")
+    unread = {b"garbage", b'[2, {}, 0, "no job is lost", [], 0]'}
+    for data in unread:
+        database.save(key, data)
 
     assert len(list(memory.recall("nothing-is-lost", ""))) == 1
-    assert b"garbage" not in database.data[key]
+    assert unread < database.data[key]

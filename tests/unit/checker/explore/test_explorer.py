@@ -332,9 +332,7 @@ def test_what_was_fixed_into_an_exception_is_an_error(monkeypatch):
 
 @pytest.mark.slow
 def test_garbage_in_the_database_is_harmless():
-    """Invalid entries in the database are deleted, except those with unknown
-    names, which may belong to another scope.
-    """
+    """An entry that breaks nothing is deleted. Those with unknown names or an unknown format stay."""
     database = InMemoryExampleDatabase()
     explore_system(shop(nothing_is_lost), database=database, **SHORT)
     (key,) = database.data
@@ -344,7 +342,8 @@ def test_garbage_in_the_database_is_harmless():
     result = explore_system(shop(nothing_is_lost), database=database, **SHORT)
 
     assert verdicts(result) == {"nothing-is-lost": Verdict.REFUTED}
-    assert [b"sing" in data for data in sorted(database.data[key], key=len)] == [True, False]
+    unread, unknown, found = sorted(database.data[key], key=len)
+    assert (unread, b"sing" in unknown, b"start" in found) == (b"\x00", True, True)
 
 
 # ---------------------------------------------------------------- scopes, and what is shown

@@ -156,7 +156,7 @@ def test_every_part_of_the_state_is_stored_or_is_not() -> None:
     """Every field of the state is either lost with the store, or listed here as an exception."""
     nodes = {"nodes", "removable_nodes", "excluded"}
     machines = {"machines", "static_pods", "disks", "containers", "proxies", "cpu_demands", "needed", "missed"}
-    machines |= {"memory", "failing"}
+    machines |= {"memory", "failing", "shutdowns"}
     outside = {"target_groups", "load_balancers", "registries"}
     processes = {"zones", "leases", "drains", "kubectl", "refused", "controller_processes", "work_items", "creates"}
     rest = {"scope", "etcd", "autoscaler_memories"} | nodes | machines | processes | outside

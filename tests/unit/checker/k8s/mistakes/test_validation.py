@@ -122,7 +122,7 @@ def test_some_tools_drop_unknown_fields(tmp_path: Path, monkeypatch, file: str, 
     monkeypatch.chdir(tmp_path)
     write({file: text, "k8s/web.yaml": as_text(as_yaml(TYPO), as_yaml(secret(word="!")))})
 
-    inputs = read_files(Request(manifests=(".",)), with_operators=False)
+    inputs = read_files(Request(manifests=(".",)))
 
     assert {*effects(inputs)} == {f"{effect} unknown-field", "fails invalid-field"}
 

@@ -117,7 +117,7 @@ def test_the_byte_order_mark_says_the_encoding(tmp_path):
     assert names(path) == ["a"]
 
     path.write_bytes(b"a: 1\nb: caf\xe9\n")
-    assert refused(path) == f"{path}:2: file: is not UTF-8 (byte 0xe9); save it as UTF-8"
+    assert refused(path) == f"{path}:2: file: is not UTF-8 or UTF-16 (byte 0xe9); save it as UTF-8"
 
     for encoding in ("utf-16", "utf-8-sig"):
         path.write_text(config_map("a"), encoding=encoding)

@@ -1,7 +1,8 @@
-"""What a check of events makes of ResourceQuotas.
+"""What a check makes of ResourceQuotas.
 
 A quota counts real pods, which may be larger or more than the manifests say. What a dump shows of their size goes into
-the model, and the rest is a limit. A quota that no event reaches is left out, so that it joins no workloads.
+the model, and the rest is a limit. A check of events leaves out a quota that no event reaches, so that the
+quota joins no workloads.
 """
 
 from __future__ import annotations
@@ -13,7 +14,7 @@ import attrs
 
 from clusterproof.assumption_kinds import DetailLine, ShortForm, SpecificAssumption
 from clusterproof.checker.k8s.cluster.facts.injections import injectors_of
-from clusterproof.checker.k8s.cluster.present.owners import listed_pods, own_and_other_pods
+from clusterproof.checker.k8s.cluster.present.owners import own_and_other_pods
 from clusterproof.checker.k8s.cluster.present.successors import Successor
 from clusterproof.checker.k8s.cluster.quota_reach import STORED_PODS, CountedPods, harmless_quotas
 from clusterproof.checker.request.inputs import Inputs
@@ -46,17 +47,18 @@ def request_about_quotas(request: Request, inputs: Inputs, *, has_single_events:
     return attrs.evolve(request, settings=settings)
 
 
-def with_quotas_for_events(inputs: Inputs, request: Request) -> Inputs:
+def with_counted_quotas(inputs: Inputs, request: Request) -> Inputs:
     """The inputs of a whole cluster, with what its quotas count and without those that nothing reaches."""
     limited = {each.metadata.namespace for each in inputs.applied[0].resource_quotas if each.hard}
-    if not limited or not request.is_on(RECOVERY):
+    if not limited:
         return inputs
     dumped = _counted_pods(inputs, limited)
     inputs = _with_dumped_sizes(inputs, dumped)
     unreachable, delaying, tight = harmless_quotas(inputs, dumped, request)
     limits = _limits(inputs.applied[0], dumped, unreachable)
     inputs = attrs.evolve(inputs, invented=(*inputs.invented, *limits))
-    if request.is_on(UNREACHABLE_QUOTAS, default=True) or len(inputs.applied) > 1:
+    # The reach of a quota is only known for one event, and `quotas-are-kept` is a default property without events.
+    if not request.is_on(RECOVERY) or request.is_on(UNREACHABLE_QUOTAS, default=True) or len(inputs.applied) > 1:
         return inputs
     inputs = attrs.evolve(
         inputs, delaying_quotas=frozenset(map(Ref.to, delaying)), tight_quotas=frozenset(map(Ref.to, tight))
@@ -90,9 +92,8 @@ def _unenforced(quota: ResourceQuota) -> ResourceQuota:
 
 
 def _counted_pods(inputs: Inputs, namespaces: Collection[str]) -> CountedPods:
-    """The file of the nodes may have pods, too."""
     manifests = inputs.applied[0]
-    pods = [each for each in listed_pods(manifests, inputs.topology) if each.namespace in namespaces]
+    pods = [each for each in manifests.status.pods if each.namespace in namespaces]
     own, others = own_and_other_pods(manifests, pods, only_active=True)
     return CountedPods(of_workload=own, others=others)
 
