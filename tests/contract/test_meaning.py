@@ -34,7 +34,6 @@ from clusterproof import (
 from clusterproof.checker.check import check_system
 from clusterproof.checker.explore import explore_system
 from clusterproof.checker.results.verdict import Verdict
-from clusterproof.checker.testing import replay
 from clusterproof.networks import Bag, Network
 
 Nobody = NewType("Nobody", str)
