@@ -47,7 +47,7 @@ def is_degraded(c: Cluster) -> bool:
 @step(name=SURVIVE)
 @ignores_names
 def containers_keep_running(before: Cluster, after: Cluster, by: StepInfo, p: PodId) -> Claims:
-    """No container stops, fails a probe or fails its requests because the control plane is down.
+    """No container stops because the control plane is down, then or later, and none fails a probe or its requests.
 
     Faults, earlier deletions and probes that fail for another reason may stop a container meanwhile. A container that
     runs to completion may also have finished. Pods on a stopped control-plane node stop with it.

@@ -14,7 +14,8 @@ from clusterproof.models.kubernetes.state.job_state import Job, JobEnd, PodCount
 from clusterproof.models.kubernetes.state.names import JobId
 from clusterproof.models.kubernetes.state.pods import ENDED, is_active
 from clusterproof.properties.control_plane_loss import NO_WRITE, unwritten
-from clusterproof.properties.excuses import lost_workers
+from clusterproof.properties.lost_workers import lost_workers
+from clusterproof.properties.spared_pods import excuses_only_pods
 from clusterproof.properties.store import next_revision
 from clusterproof.properties.workloads import CONVERGE, was_created, was_refused
 
@@ -47,7 +48,7 @@ def jobs_converge(c: Cluster, j: JobId) -> Claims:
     if job is None or job.deleting:
         yield from was_created(c, j, j)
         return
-    if lost_workers(c):
+    if lost_workers(c) and not excuses_only_pods(c):  # its controller counts and deletes the pods of a lost worker, too
         return
     active = [p for p, pod in job_controller.pods_of(c, j) if is_active(pod)]
     yield claim(job.active == len(active), "the status of the Job counts its active pods", j, *active)

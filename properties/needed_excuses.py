@@ -10,7 +10,8 @@ from clusterproof.models.kubernetes.components import daemonset_controller
 from clusterproof.models.kubernetes.setup.initial.pod_pools import pod_pools
 from clusterproof.models.kubernetes.state import Cluster
 from clusterproof.models.kubernetes.state.names import DaemonSetId, DeploymentId
-from clusterproof.properties.excuses import excuse_of, is_another_worker_away, lost_workers
+from clusterproof.properties.excuses import excuse_of
+from clusterproof.properties.lost_workers import is_another_worker_away, lost_workers
 from clusterproof.properties.sets import daemon_set_is_complete, stateful_set_is_complete
 from clusterproof.properties.workloads import deployment_is_complete, replica_set_is_complete
 

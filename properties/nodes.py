@@ -15,7 +15,7 @@ from clusterproof.models.kubernetes.decisions.tolerations import tolerates_taint
 from clusterproof.models.kubernetes.state import Cluster, DrainState, PodPhase
 from clusterproof.models.kubernetes.state.names import NodeId, PodId
 from clusterproof.models.kubernetes.state.pods import ENDED
-from clusterproof.properties.excuses import lost_workers
+from clusterproof.properties.lost_workers import lost_workers
 
 
 @step

@@ -20,7 +20,9 @@ from clusterproof.models.kubernetes.state.names import (
     WorkloadId,
 )
 from clusterproof.models.kubernetes.state.pods import is_active
-from clusterproof.properties.excuses import excuse_of, lost_workers
+from clusterproof.properties.excuses import excuse_of
+from clusterproof.properties.lost_workers import lost_workers
+from clusterproof.properties.spared_pods import spared_pods_run
 
 CONVERGE = "replicas-converge"
 _CONTROLLERS = ("deployment-controller", "replicaset-controller")
@@ -65,7 +67,9 @@ def deployments_converge(c: Cluster, d: DeploymentId) -> Claims:
     deployment = c.deployments.get(d)
     if deployment is None or deployment.deleting:
         yield from was_created(c, f"Deployment/{d}", d)
-    elif not excuse_of(c, c.scope.full_name_of(d)):
+    elif excuse_of(c, name := c.scope.full_name_of(d)):
+        yield from spared_pods_run(c, name, d, deployment_is_complete(c, d))
+    else:
         yield from deployment_is_complete(c, d)
 
 
@@ -105,7 +109,9 @@ def bare_replica_sets_converge(c: Cluster, r: BareReplicaSetId) -> Claims:
     owned = c.scope.replica_sets[r].deployment is not None and not ownership.is_orphaned(c, r)
     if rs is None or owned:
         yield from was_created(c, f"ReplicaSet/{r}", r)
-    elif not lost_workers(c):
+    elif lost_workers(c):
+        yield from spared_pods_run(c, f"ReplicaSet/{r}", r, replica_set_is_complete(c, r))
+    else:
         yield from replica_set_is_complete(c, r)
 
 
