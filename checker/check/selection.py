@@ -121,7 +121,7 @@ def _reductions_of(part: Compiled) -> set[Reduction]:
 
 def _trace(part: Compiled, found: Counterexample, states_seen: int, *, fewer_faults: bool) -> Trace:
     shown = _with_fewer_faults(part, found) if fewer_faults else found
-    trace = build_trace(part, shown, states_seen)
+    trace = build_trace(part, shown, states_seen, marks=True)
     return trace if shown is found and found.shortest else attrs.evolve(trace, shortest=False)
 
 

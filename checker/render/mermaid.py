@@ -15,7 +15,7 @@ from clusterproof.checker.render.phrases import (
     is_api_object,
     length_text,
     loop_steps,
-    mark,
+    mark_of_step,
     reasons,
     starved_text,
     step_text,
@@ -154,8 +154,8 @@ def _step_lines(trace: Trace, number: int, text: str) -> list[str]:
     lines = [" ".join(filter(None, [str(number), time_text(step.at_seconds), text]))]
     lines += changes if trace.is_whole else limited(changes, MAX_LINES, "more changes")
     lines += limited([f"sends {each.text} to {each.to}" for each in sent], MAX_LINES, "more changes")
-    if number == len(trace.steps) and mark(trace):
-        lines.append(mark(trace))
+    if mark := mark_of_step(trace, number):
+        lines.append(mark)
     elif number in trace.false_in:
         lines.append("the claim is false")
     return lines
@@ -210,8 +210,8 @@ def step_table(trace: Trace) -> str:
     rows = [("0", "", "initial", printable(", ".join(trace.initial)))]
     for number, step in enumerate(trace.steps, start=1):
         changes = [str(change_cells(change)) for change in step.changes]
-        if number == len(trace.steps) and mark(trace):
-            changes = [f"{changes[0]} {mark(trace)}", *changes[1:]] if changes else [mark(trace)]
+        if mark := mark_of_step(trace, number):
+            changes = [f"{changes[0]} {mark}", *changes[1:]] if changes else [mark]
         rows.append((str(number), time_text(step.at_seconds), step_text(step), "\n".join(changes)))
     timed = any(time for _, time, _, _ in rows)
     kept = [row if timed else (row[0], row[2], row[3]) for row in rows]

@@ -5,12 +5,24 @@ from __future__ import annotations
 import re
 from collections.abc import Mapping
 
+from attrs import evolve
+
 from clusterproof.checker.render.escape import printable
 from clusterproof.checker.render.fixes import fix_rows
 from clusterproof.checker.render.short_names import Verbatim
 from clusterproof.checker.render.shortages.text import shortage_lines
 from clusterproof.checker.results.codes import UNKNOWN_CAUSE
-from clusterproof.checker.results.trace import DRILL, ERROR_KIND, Change, Starved, Trace, TraceStep, Why, Witness
+from clusterproof.checker.results.trace import (
+    DRILL,
+    ERROR_KIND,
+    Change,
+    NoWayBack,
+    Starved,
+    Trace,
+    TraceStep,
+    Why,
+    Witness,
+)
 from clusterproof.data_classes import frozen
 from clusterproof.wording import capitalized, counted, with_full_stop, with_object
 
@@ -18,6 +30,7 @@ SAFETY_KINDS = frozenset({"always", "step"})
 RUN_KIND = "run"
 WITNESS_KINDS = frozenset({"reachable", "cover"})
 NOTHING_MORE = "From here on, nothing more happens."
+NO_WAY_BACK = "no way back"
 GUESS = "guess"
 """The heading for the guesses on which a finding rests."""
 UNUSUAL_PLACEMENT = (
@@ -119,6 +132,31 @@ def mark(trace: Trace) -> str:
     return "<- reached" if trace.kind in WITNESS_KINDS else ""
 
 
+def mark_of_step(trace: Trace, number: int) -> str:
+    """What stands beside a step: `mark` for the last one, or that it leaves no way back."""
+    lost = trace.no_way_back
+    if lost and lost.step == number:
+        return f"<- {NO_WAY_BACK} since the wait before this step" if lost.is_wait else f"<- {NO_WAY_BACK}"
+    return mark(trace) if number == len(trace.steps) else ""
+
+
+def lost_step(lost: NoWayBack) -> str:
+    """Such as `step 4`."""
+    return f"the wait before step {lost.step}" if lost.is_wait else f"step {lost.step}"
+
+
+def way_back_lines(trace: Trace, *, with_call: bool = True) -> list[str]:
+    """The sentence on the step after which there is no way back, if the trace has one. That step need not be wrong."""
+    lost = trace.no_way_back
+    if lost is None:
+        return []
+    call = ""
+    if with_call and not lost.is_wait:
+        call = f", {step_text(evolve(trace.steps[lost.step - 1], place=''))},"
+    without = printable(f" without further {' or '.join(lost.without)}") if lost.without else ""
+    return [f"{capitalized(lost_step(lost))}{call} leaves {NO_WAY_BACK}: after it, no run{without} recovers for good."]
+
+
 def loop_steps(trace: Trace) -> range:
     """The numbers of the steps that repeat forever; empty if there are none."""
     if trace.loop_from is None:
@@ -151,7 +189,8 @@ def starved_text(starved: Starved) -> str:
 def reasons(trace: Trace, *, brief: bool = False, with_fixes: bool = True) -> list[tuple[str, list[str]]]:
     """The explanation of a trace as headings with their lines: `expected`, `happened` and the fixes, or `shows`.
 
-    brief: leave out the violating objects if the system explains in words what happened.
+    brief: if the system explains in words what happened, leave out the violating objects. Without steps of the
+        user's own components, also leave out the step after which there is no way back.
     """
     why = trace.why or Why(says=trace.says)
     says = [_expectation(why)] if why.says else []
@@ -163,7 +202,9 @@ def reasons(trace: Trace, *, brief: bool = False, with_fixes: bool = True) -> li
         parts = [("shows", [*says, *details])]
     else:
         happened = [*map(printable, (*why.blame, *what_happened(why)))] or (_false_since(trace) if says else [])
-        parts = [("expected", says), ("happened", [*happened, *details])]
+        is_explained = brief and why.happened and not any(step.is_own for step in trace.steps)
+        lost = [] if is_explained else way_back_lines(trace)
+        parts = [("expected", says), ("happened", [*happened, *details, *lost])]
         parts += [(GUESS, [*map(printable, why.guesses)])]
         parts += [("placement", [UNUSUAL_PLACEMENT])] if why.has_unusual_placement else []
         parts += [("capacity", [*map(printable, shortage_lines(trace.shortage))])] if trace.shortage else []

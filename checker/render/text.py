@@ -17,7 +17,7 @@ from clusterproof.checker.render.phrases import (
     final_parts,
     headline_parts,
     loop_steps,
-    mark,
+    mark_of_step,
     reasons,
     scope_text,
     starved_text,
@@ -126,11 +126,10 @@ def _measure(trace: Trace, width: int) -> Columns:
 
 
 def _step_lines(trace: Trace, columns: Columns) -> Iterator[str]:
-    broken_by = len(trace.steps)
     start = f"  {0:>{columns.number_width}}"
     parts = [*map(printable, trace.initial)]
     initial = _state_cells(parts if trace.is_whole else [", ".join(parts)], columns)
-    yield from _line(start, "initial", initial, mark(trace) if broken_by == 0 else "", columns)
+    yield from _line(start, "initial", initial, mark_of_step(trace, 0), columns)
     repeated = loop_steps(trace)
     for number, step in enumerate(trace.steps, start=1):
         edge = " "
@@ -138,7 +137,7 @@ def _step_lines(trace: Trace, columns: Columns) -> Iterator[str]:
             edge = "+" if number in (repeated[0], repeated[-1]) else "|"
         start = f"{edge} {number:>{columns.number_width}}{GAP}{time_text(step.at_seconds)}"
         cells = [change_cells(change) for change in step.changes]
-        yield from _line(start, step_text(step), cells, mark(trace) if number == broken_by else "", columns)
+        yield from _line(start, step_text(step), cells, mark_of_step(trace, number), columns)
     if final := final_parts(trace):
         yield from _line(" ", "end", _state_cells(final, columns), "", columns)
 

@@ -89,6 +89,8 @@ class Outage:
     """With own code, `Why.blame` with the names of these pods."""
     routes: str = ""
     """If an outage of the control plane freezes stale routes, their name, such as "rules on worker-1"."""
+    first_lost: int = 0
+    """The position in `moments` of the step of `Trace.no_way_back`; 0 without one."""
 
     @property
     def lanes(self) -> tuple[str, ...]:

@@ -26,6 +26,7 @@ from clusterproof.checker.render.drawing.shapes import (
 )
 from clusterproof.checker.render.escape import printable
 from clusterproof.checker.render.outages.text import how_long, outage_title, time_of
+from clusterproof.checker.render.phrases import NO_WAY_BACK
 from clusterproof.checker.results.outage import Moment, Outage, PodCell, PodStatus
 from clusterproof.wording import series, some_of
 
@@ -63,9 +64,13 @@ class _Cell(NamedTuple):
     """The rest of the text, if it fits."""
 
 
-def layout_of(outage: Outage, property_name: str = "") -> Layout:
-    """The picture of an outage. property_name: the property that it refutes."""
-    return _Canvas(outage, outage_title(outage, property_name)).layout()
+def layout_of(outage: Outage, property_name: str = "", way_back: Sequence[str] = ()) -> Layout:
+    """The picture of an outage.
+
+    property_name: the property that it refutes.
+    way_back: the sentence on the step after which there is no way back.
+    """
+    return _Canvas(outage, outage_title(outage, property_name)).layout(way_back)
 
 
 def _colour(event: int) -> str:
@@ -129,17 +134,19 @@ class _Canvas:
         self.crossings: dict[int, float] = {}
         """Where the room begins below the arrows that cross a column."""
 
-    def layout(self) -> Layout:
+    def layout(self, way_back: Sequence[str]) -> Layout:
         """Draw everything."""
         outage = self.outage
         self._paragraph(self.title, 22, INK, is_bold=True)
         if outage.claim:
             self._paragraph(f"expected: {outage.claim}", 15, INK)
-        for sentence in outage.blame:
+        for sentence in (*way_back, *outage.blame):
             self._paragraph(sentence, 15, RED)
         for note in outage.notes:
             self._paragraph(note, 14, GREY)
         self.y += 16
+        if outage.first_lost:
+            self._flag()
         top = self.y
         self._bar("time", [_Cell("before"), *map(_time_cell, outage.moments[1:])])
         if any(each.is_in_loop for each in outage.moments):
@@ -158,6 +165,13 @@ class _Canvas:
 
     def _left(self, column: float) -> float:
         return MARGIN + self.headings + min(column, self.narrow) * self.column + max(0, column - self.narrow) * FOR_EVER
+
+    def _flag(self) -> None:
+        """Point at the column of the step after which there is no way back."""
+        left, middle = self._left(self.outage.first_lost), self._left(self.outage.first_lost + 0.5)
+        self._cell(_Cell(NO_WAY_BACK, RED, WHITE), Box(left, self.y, self.column - 3, BAR, RED), is_crossed=False)
+        self.shapes.append(Line((middle, self.y + BAR), (middle, self.y + BAR + 14), RED))
+        self.y += BAR + 16
 
     def _paragraph(self, text: str, size: int, ink: str, *, is_bold: bool = False) -> None:
         for line in wrapped(text, self.width - 2 * MARGIN, size, is_bold=is_bold):
@@ -268,6 +282,8 @@ class _Canvas:
         outage = self.outage
         if outage.claim:
             cells = [_Cell("FALSE", RED, WHITE) if each.is_down else _Cell("true") for each in outage.moments]
+            for column, each in enumerate(outage.moments[: outage.first_lost]):
+                cells[column] = _Cell("false", *POD_COLOURS[PodStatus.PENDING]) if each.is_down else cells[column]
             if any(each.is_in_loop and not each.is_down for each in outage.moments):
                 cells[-1] = _Cell("FALSE again and again", RED, WHITE)
             self._bar("expected", cells)  # in a cluster, "claim" would mean a volume
@@ -285,6 +301,8 @@ class _Canvas:
 
     def _shade_outage(self, top: float) -> None:
         down = [column for column, each in enumerate(self.outage.moments) if each.is_down]
+        if self.outage.first_lost:
+            down = [self.outage.first_lost, len(self.outage.moments) - 1]
         if down:
             width = self._left(down[-1] + 1) - self._left(down[0]) - 3
             self.shapes.insert(0, Box(self._left(down[0]), top, width, self.y - GAP - top, PALE_RED))

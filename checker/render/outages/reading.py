@@ -7,7 +7,7 @@ from clusterproof.checker.results.outage import Moment, Outage, PodCell, PodStat
 
 OPTIONAL = (
     *("claim", "cause", "is_in_loop", "is_for_ever", "is_deadlock", "components", "blame"),
-    *("routes", "routed", "unrouted"),
+    *("routes", "routed", "unrouted", "first_lost"),
 )
 """The fields that earlier releases did not write."""
 
@@ -19,6 +19,8 @@ def outage_from_json(data: Reader) -> Outage:
     fit = all(len(each.pods) == len(outage.pods) and each.event in events for each in outage.moments)
     if not (outage.moments and fit):
         raise TraceFileError(f"{data.place}: 'moments' do not fit 'pods' and 'events'; write the trace again")
+    if outage.first_lost >= len(outage.moments):
+        raise TraceFileError(f"{data.place}: 'first_lost' is none of the 'moments'; write the trace again")
     return outage
 
 

@@ -27,6 +27,8 @@ class Column:
     cells: Sequence[Sequence[str]]
     is_read: bool = False
     is_bold: bool = False
+    is_flag: bool = False
+    """Whether its texts are white on red."""
     changed: frozenset[int] = frozenset()
     """The rows in which the value is new."""
 

@@ -28,6 +28,8 @@ def lanes_of(trace: Trace, steps: Sequence[TraceStep]) -> list[str]:
 def rows_of(trace: Trace) -> list[list[int]]:
     """The numbers of the steps in each row; the first row is the start."""
     ends = {0, trace.loop_from, *(number for each in trace.messages for number in (each.sent, each.ended))}
+    if trace.no_way_back:  # that step has a row of its own
+        ends |= {trace.no_way_back.step - 1, trace.no_way_back.step}
     false = set(trace.false_in)
     rows = [[0]]
     for number, step in enumerate(trace.steps, start=1):

@@ -269,4 +269,5 @@ def _shown_steps(trace: Trace) -> set[int]:
         return {*[*dict.fromkeys([*causes, *last[:4], *near, *last])][: MAX_LOG_LINES - 3]}
     since = sorted({witness.since_step for witness in trace.why.witnesses} - {0}) if trace.why else []
     own = (n for n, step in enumerate(trace.steps, start=1) if step.is_own and n not in causes)
-    return {*[*causes, *since][: MAX_STEPS - 1], *[*own][-MAX_OWN_STEPS:], count}
+    lost = [trace.no_way_back.step] if trace.no_way_back and trace.no_way_back.step not in causes else []
+    return {*[*lost, *causes, *since][: MAX_STEPS - 1], *[*own][-MAX_OWN_STEPS:], count}

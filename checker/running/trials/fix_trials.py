@@ -23,6 +23,7 @@ from clusterproof.checker.results.trace import Trace
 from clusterproof.checker.results.trial import Effect, RefutedCell, Trial
 from clusterproof.checker.results.verdict import Verdict
 from clusterproof.checker.running.trials.trial_cells import in_own_cells, in_passed_cells
+from clusterproof.checker.search.replay.way_back import without_marks
 from clusterproof.data_classes import frozen
 from clusterproof.suggested_changes import SuggestedChange
 from clusterproof.wording import series
@@ -54,7 +55,8 @@ def with_trials(trials: AnyTrials, expected: ExpectedFindings) -> CheckResult:
     for finding in findings(news):
         if traces := [trace for trace in finding.traces if patches_of([trace]) and not trace.outnumbered_pods]:
             trials.progress.trying(news)
-            of_trace |= dict.fromkeys(map(id, traces), trials.of(traces))
+            with without_marks():
+                of_trace |= dict.fromkeys(map(id, traces), trials.of(traces))
 
     def with_trial(trace: Trace) -> Trace:
         return attrs.evolve(trace, why=trace.why and attrs.evolve(trace.why, trial=of_trace.get(id(trace))))

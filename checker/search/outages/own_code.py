@@ -22,6 +22,8 @@ class OwnCode:
     blame: Blame
     steps: Mapping[int, TraceStep]
     """The steps of its trace, by the positions of their snapshots."""
+    first_lost: int | None = None
+    """The step after which there is no way back."""
 
     @property
     def positions(self) -> list[int]:
@@ -31,7 +33,8 @@ class OwnCode:
     @property
     def drawn(self) -> list[int]:
         """The steps that get a box with their number."""
-        return sorted({*self.positions[-MAX_STEPS:], *self.blame.named_steps()})
+        marked = (at for at, step in self.steps.items() if at == self.first_lost and step.component != "clock")
+        return sorted({*self.positions[-MAX_STEPS:], *self.blame.named_steps(), *marked})
 
     def pods_at(self, at: int) -> list[PodId]:
         """The pods that a step changes, or whose containers it changes."""
