@@ -16,7 +16,6 @@ from clusterproof.checker.results.trace import (
     DRILL,
     ERROR_KIND,
     Change,
-    NoWayBack,
     Starved,
     Trace,
     TraceStep,
@@ -31,6 +30,8 @@ RUN_KIND = "run"
 WITNESS_KINDS = frozenset({"reachable", "cover"})
 NOTHING_MORE = "From here on, nothing more happens."
 NO_WAY_BACK = "no way back"
+MAX_CHOICES = 30
+"""A sentence names a step without choices that have more letters."""
 GUESS = "guess"
 """The heading for the guesses on which a finding rests."""
 UNUSUAL_PLACEMENT = (
@@ -140,21 +141,19 @@ def mark_of_step(trace: Trace, number: int) -> str:
     return mark(trace) if number == len(trace.steps) else ""
 
 
-def lost_step(lost: NoWayBack) -> str:
-    """Such as `step 4`."""
-    return f"the wait before step {lost.step}" if lost.is_wait else f"step {lost.step}"
-
-
 def way_back_lines(trace: Trace, *, with_call: bool = True) -> list[str]:
     """The sentence on the step after which there is no way back, if the trace has one. That step need not be wrong."""
     lost = trace.no_way_back
     if lost is None:
         return []
-    call = ""
-    if with_call and not lost.is_wait:
-        call = f", {step_text(evolve(trace.steps[lost.step - 1], place=''))},"
+    step, subject = trace.steps[lost.step - 1], f"Step {lost.step}"
+    if lost.is_wait:
+        subject = f"The wait before step {lost.step}"
+    elif with_call:
+        choices = step.choices if len(step.choices) <= MAX_CHOICES else ""
+        subject += f", {step_text(evolve(step, place='', choices=choices))},"
     without = printable(f" without further {' or '.join(lost.without)}") if lost.without else ""
-    return [f"{capitalized(lost_step(lost))}{call} leaves {NO_WAY_BACK}: after it, no run{without} recovers for good."]
+    return [f"{subject} leaves {NO_WAY_BACK}: after it, no run{without} recovers for good."]
 
 
 def loop_steps(trace: Trace) -> range:

@@ -9,7 +9,7 @@ from itertools import accumulate, combinations
 from typing import Any
 
 import pytest
-from attrs import frozen
+from attrs import evolve, frozen
 from support.harness.effort import scaled
 
 from clusterproof import (
@@ -98,7 +98,7 @@ def system_of(board: Board) -> System[Token]:
         return Whenever(given=s.at in board.given, then=s.at in board.good)
 
     kinds = [eventually_always(is_good), always_eventually(is_good), leads_to(answers), again_and_again(answers)]
-    properties = [each.named(each.kind) for each in kinds]
+    properties = [evolve(each, called=each.kind) for each in kinds]
     return System(Token(), components=[player], properties=properties, budgets={slip: unbounded})
 
 

@@ -8,6 +8,7 @@ from typing import Any
 
 import attrs
 import pytest
+from support.harness.checkout import Checkout
 from support.harness.commands import run_command
 
 from clusterproof import (
@@ -351,18 +352,18 @@ def test_a_drain_that_gives_up_has_not_recovered(tmp_path: Path) -> None:
 
 
 @pytest.mark.slow
-def test_commands_of_the_user_are_not_called_unfair(checkout: Path, tmp_path: Path) -> None:
+def test_commands_of_the_user_are_not_called_unfair(checkout: Checkout, tmp_path: Path) -> None:
     """A further command is possible at the end, but that nobody gives it is no cause."""
     actions = [{"rollout": "daemonset/edge"}, {"drain": "kind-worker"}]
     options = {"actions": actions, "faults": QUIET, "properties": ["replicas-converge"]}
-    trace = failure_of(tmp_path, manifests=[checkout / EDGE], **options)
+    trace = failure_of(tmp_path, manifests=[checkout.root / EDGE], **options)
     assert "may never happen" not in trace_text(trace, "")
 
 
 @pytest.mark.slow
-def test_the_lanes_of_pods_point_at_a_rollout_that_cannot_end(checkout: Path, tmp_path: Path) -> None:
+def test_the_lanes_of_pods_point_at_a_rollout_that_cannot_end(checkout: Checkout, tmp_path: Path) -> None:
     """The first screen, whose title has the rollout, stays as short. The file is drawn and replayed."""
-    edge = checkout / EDGE
+    edge = checkout.root / EDGE
     assert "no way back" not in run_command("prove", str(edge), "--event", "rollout", "--out", str(tmp_path)).out
     [path] = tmp_path.glob("*.json")
     trace = read_trace(path)

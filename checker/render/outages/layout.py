@@ -140,7 +140,7 @@ class _Canvas:
         self._paragraph(self.title, 22, INK, is_bold=True)
         if outage.claim:
             self._paragraph(f"expected: {outage.claim}", 15, INK)
-        for sentence in (*way_back, *outage.blame):
+        for sentence in (*outage.blame, *way_back):
             self._paragraph(sentence, 15, RED)
         for note in outage.notes:
             self._paragraph(note, 14, GREY)
