@@ -85,6 +85,7 @@ FIELDS[Trace] = {
     "shortage": st.none(),  # test_shortage_pictures.py reads one back
     "fields": st.just(()),  # test_step_pictures.py reads some back
     "false_in": st.sampled_from([(), (0,)]),
+    "no_way_back": st.none(),  # test_way_back.py reads one back
     "events": texts,
     "summary": text,
     "outnumbered_pods": st.just(0),
