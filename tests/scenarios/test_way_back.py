@@ -257,7 +257,7 @@ def test_each_format_shows_the_mark() -> None:
 
 
 def test_rows_are_red_only_from_the_mark_on() -> None:
-    """An earlier row still says that the claim is false. Without a mark, each such row is red."""
+    """An earlier row still says that the claim is false, and without a mark each such row is red."""
     marked = trace_of(shop())
     for trace, red, words in (
         (marked, 1, ["false", "FALSE"]),
@@ -303,7 +303,7 @@ def failure_of(folder: Path, **options: Any) -> Trace:
 @pytest.mark.slow
 @pytest.mark.parametrize("is_endless", [False, True])
 def test_the_crash_of_a_maintainer_is_marked(is_endless: bool, tmp_path: Path) -> None:
-    """Until it crashes, it would uncordon the only worker. One that never ends does so again and again."""
+    """Until it crashes, it would uncordon the only worker, once or again and again."""
 
     @process(fair=weak)
     async def maintainer(c: Cluster) -> None:
@@ -362,7 +362,7 @@ def test_commands_of_the_user_are_not_called_unfair(checkout: Checkout, tmp_path
 
 @pytest.mark.slow
 def test_the_lanes_of_pods_point_at_a_rollout_that_cannot_end(checkout: Checkout, tmp_path: Path) -> None:
-    """The first screen, whose title has the rollout, stays as short. The file is drawn and replayed."""
+    """The file has the mark and still replays, and the first screen, which names the rollout, stays as short."""
     edge = checkout.root / EDGE
     assert "no way back" not in run_command("prove", str(edge), "--event", "rollout", "--out", str(tmp_path)).out
     [path] = tmp_path.glob("*.json")
