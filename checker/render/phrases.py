@@ -12,16 +12,7 @@ from clusterproof.checker.render.fixes import fix_rows
 from clusterproof.checker.render.short_names import Verbatim
 from clusterproof.checker.render.shortages.text import shortage_lines
 from clusterproof.checker.results.codes import UNKNOWN_CAUSE
-from clusterproof.checker.results.trace import (
-    DRILL,
-    ERROR_KIND,
-    Change,
-    Starved,
-    Trace,
-    TraceStep,
-    Why,
-    Witness,
-)
+from clusterproof.checker.results.trace import DRILL, ERROR_KIND, Change, Starved, Trace, TraceStep, Why, Witness
 from clusterproof.data_classes import frozen
 from clusterproof.wording import capitalized, counted, with_full_stop, with_object
 

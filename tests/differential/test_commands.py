@@ -259,7 +259,9 @@ def test_every_kind_of_fact_reaches_every_command(kind: FactKind) -> None:
 
 def test_unknown_pods_put_a_caveat_on_a_drain_under_a_budget() -> None:
     """They are no fact about a workload, but their reach concerns the check as one would."""
-    assert agreeing_answers([web(), service(), budget(), postgres(1)], DRAIN)["check"] is Answer.LIMITED
+    unknown = thing("Queue", "jobs", "example.com/v1", spec={"replicas": 2, "image": "queue:1"})
+
+    assert agreeing_answers([web(), service(), budget(), unknown], DRAIN)["check"] is Answer.LIMITED
 
 
 @pytest.mark.parametrize("event", EVENTS)
