@@ -375,3 +375,20 @@ def test_the_lanes_of_pods_point_at_a_rollout_that_cannot_end(checkout: Checkout
     data["#meta"]["dead_end"]["first_lost"] = 99
     with pytest.raises(TraceFileError, match="'first_lost'"):
         from_json(data)
+
+
+def test_a_choice_that_the_loop_makes_is_not_called_never_chosen() -> None:
+    """The same choice leaves the loop in one state, and belongs to it in another."""
+    clerk = Component("clerk", fair=weak)
+
+    @clerk.action
+    def turn(s: Shop) -> None:
+        require(s.door == "locked")
+        side = choose(["left", "right"])
+        s.door = "locked" if (side == "left") == (s.turns == 0) else "open"
+        s.turns = 1 - s.turns
+
+    (trace,) = check_system(System(Shop(door="locked"), components=[clerk], properties=[SETTLES])).traces
+
+    assert {each.choices for each in trace.steps} == {"left", "right"}
+    assert not any("may never choose" in each for each in trace.why.notes)
