@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 import json
-from collections.abc import Iterable, Mapping
+from collections.abc import Iterable, Iterator, Mapping
 from pathlib import Path
 from typing import Any
 
@@ -13,20 +13,6 @@ from support.harness.commands import Ran
 def read_json(file: str) -> Any:
     """Return the content of a file, such as one in SARIF."""
     return json.loads(Path(file).read_bytes())
-
-
-def assert_keys(found: Mapping[str, Any], keys: str) -> None:
-    """Assert that a value is an object with these keys. More keys are fine."""
-    assert isinstance(found, Mapping)
-    assert {*keys.split()} <= {*found}, f"missing: {sorted({*keys.split()} - {*found})}"
-
-
-def assert_keys_of_each(found: list[Mapping[str, Any]], keys: str) -> None:
-    """Assert that a value is a list that has objects, and that all of them have these keys."""
-    assert isinstance(found, list)
-    assert found
-    for each in found:
-        assert_keys(each, keys)
 
 
 def values(objects: Iterable[Mapping[str, Any]], key: str) -> set[Any]:
@@ -57,3 +43,15 @@ def verdicts(ran: Ran) -> dict[tuple[str, str], str]:
 def refuted(ran: Ran) -> set[tuple[str, str]]:
     """Return the workload and the event of each refuted cell."""
     return {key for key, verdict in verdicts(ran).items() if verdict == "REFUTED"}
+
+
+def paths_in(value: Any, above: str = "") -> Iterator[str]:
+    """Yield the path of each key in some JSON, such as `cells[].verdict`."""
+    if isinstance(value, list):
+        for each in value:
+            yield from paths_in(each, f"{above}[]")
+    elif isinstance(value, dict):
+        for key, each in value.items():
+            path = f"{above}.{key}" if above else key
+            yield path
+            yield from paths_in(each, path)

@@ -5,8 +5,6 @@ from __future__ import annotations
 import os
 import subprocess
 import sys
-from collections import Counter
-from collections.abc import Mapping
 from xml.etree import ElementTree as ET
 
 from released.as_a_user import TIMEOUT
@@ -45,12 +43,3 @@ def _outcome(case: ET.Element) -> str:
     message = ends[0].get("message", ends[0].tag)
     has_counterexample = ends[0].tag == "failure" and "PropertyFailed" in message
     return "refuted" if has_counterexample and "delete this test" not in message else message
-
-
-def by_folder(outcomes: Mapping[str, str]) -> dict[str, Counter[str]]:
-    """Count the outcomes of Python's tests for each folder, such as `tests.pinned`."""
-    counts: dict[str, Counter[str]] = {}
-    for name, outcome in outcomes.items():
-        folder = name.partition(".test_")[0]
-        counts.setdefault(folder, Counter())[outcome] += 1
-    return counts

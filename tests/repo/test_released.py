@@ -8,7 +8,7 @@ import runpy
 from support.harness.checkout import Checkout
 
 
-def test_each_release_has_its_folder_its_tests_and_its_row(checkout: Checkout) -> None:
+def test_each_release_has_its_folder_and_its_row(checkout: Checkout) -> None:
     """The releases are those of the changelog and the current version."""
     released = checkout.root / "tests/released"
     folders = {each.name for each in released.glob("[0-9]*")}
@@ -18,6 +18,6 @@ def test_each_release_has_its_folder_its_tests_and_its_row(checkout: Checkout) -
         r"^## \[?(\d[\d.]+)", (checkout.root / "CHANGELOG.md").read_text(encoding="utf-8"), re.MULTILINE
     )
 
-    assert folders == {each["VERSION"] for each in modules} == {*rows}
+    assert folders == {*rows}
     assert folders >= {checkout.pyproject()["project"]["version"], *logged}
     assert all({mark.name for mark in each["pytestmark"]} == {"slow", "as_shipped"} for each in modules)

@@ -1,0 +1,2 @@
+manifests: queue.yaml
+overlaps: on

@@ -1,0 +1,3 @@
+manifests: k8s/web.yaml
+scope: {deployment/web.replicas: 3}
+properties: [replicas-converge]

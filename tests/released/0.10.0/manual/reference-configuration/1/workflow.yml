@@ -1,0 +1,17 @@
+# Copy this to .github/workflows/. OWNER is the GitHub account with your copy of clusterproof.
+name: manifests
+on:
+  pull_request:
+  push: {branches: [main]}
+permissions:
+  contents: read
+jobs:
+  test:
+    runs-on: ubuntu-latest
+    timeout-minutes: 10
+    steps:
+      - uses: actions/checkout@v6
+      - uses: actions/setup-python@v6
+        with: {python-version: "3.12"}
+      - run: pip install pytest git+https://github.com/OWNER/clusterproof@main
+      - run: pytest test_manifests.py

@@ -1,0 +1,1 @@
+resources: [api, mail, web]

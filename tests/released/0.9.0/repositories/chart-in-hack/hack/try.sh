@@ -1,0 +1,1 @@
+helm install shop charts/shop --set web.replicas=2

@@ -1,0 +1,3 @@
+# defaults
+web:
+  replicas: 1

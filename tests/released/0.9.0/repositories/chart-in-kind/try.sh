@@ -1,0 +1,2 @@
+kind create cluster
+helm install shop charts/shop --set web.replicas=2

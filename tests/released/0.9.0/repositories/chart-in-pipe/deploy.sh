@@ -1,0 +1,1 @@
+helm template charts/shop | kubectl apply -f -
