@@ -59,8 +59,8 @@ def alone(enter, tmp_path, monkeypatch):
     """Return a function that enters a folder with only one trace, as trace.json, and returns what that says."""
 
     def in_an_empty_folder(name):
-        folder = tmp_path / "alone"
-        folder.mkdir()
+        folder = tmp_path / "far/from/other/tests"  # the relative paths of a trace lead upwards
+        folder.mkdir(parents=True)
         shutil.move(enter(name), folder / "trace.json")
         copy = Path.cwd()
         monkeypatch.chdir(folder)
