@@ -16,14 +16,27 @@ from clusterproof.models.kubernetes.components import (
     admission,
     daemonset_controller,
     deployment_controller,
+    node_objects,
+    quotas,
     scheduler,
+    statefulset_controller,
     volumes,
     webhooks,
 )
 from clusterproof.models.kubernetes.components.locks import is_ready_or_standby
 from clusterproof.models.kubernetes.components.own import pods_of
+from clusterproof.models.kubernetes.decisions.resource_quota import pod_compute_usage
+from clusterproof.models.kubernetes.setup.initial.pod_pools import pod_pools
 from clusterproof.models.kubernetes.state import Cluster
-from clusterproof.models.kubernetes.state.names import DaemonSetId, DeploymentId, NeededId, NodeId, PodId
+from clusterproof.models.kubernetes.state.names import (
+    DaemonSetId,
+    DeploymentId,
+    NeededId,
+    NodeId,
+    PodId,
+    ReplicaSetId,
+    StatefulSetId,
+)
 from clusterproof.models.kubernetes.state.needs import Presence
 from clusterproof.properties.excuses import is_meant_for
 from clusterproof.properties.lost_workers import is_another_worker_away, is_shut_down, lost_workers, removed_workers
@@ -48,8 +61,11 @@ def spared_pods_run(c: Cluster, workload: str, identity: str, complete: Claims) 
     unwell = [p for p in left if not _is_well(c, p)]
     spared = [p for p in unwell if not _waits_for_the_loss(c, p, missing)]
     is_held = any(_holds_its_workload(c, p, workload) for p in pods if p not in left)
-    if is_held or spared != unwell or _may_refuse_pods(c):
-        yield claim(not spared, "the pods that do not need the lost worker are running and ready", identity, *spared)
+    is_refused = _refuses_pods(c, workload)
+    if is_held or is_refused or spared != unwell:
+        has_all = is_refused or _has_all_pods(c, workload)
+        says = "the pods that do not need the lost worker are running and ready"
+        yield claim(has_all and not spared, says, identity, *spared)
     else:
         yield from complete
 
@@ -64,7 +80,7 @@ def spared_daemons_run(c: Cluster, d: DaemonSetId) -> Claims:
     for n in (n for n in daemonset_controller.desired_nodes(c, d) if not c.machines[n].lost and n not in missing):
         pods = [p for p, _ in daemonset_controller.pods_on(c, d, n)]
         spared = [p for p in pods if not (_is_well(c, p) or _waits_for_the_loss(c, p, missing, among=(n,)))]
-        if spared or not (pods or _may_refuse_pods(c)):
+        if spared or not (pods or _refuses_pods(c, f"DaemonSet/{d}")):
             without.append(n)
             blame += spared
     yield claim(not without, "every eligible node that is left runs a ready pod of the DaemonSet", d, *without, *blame)
@@ -76,18 +92,51 @@ def _is_well(c: Cluster, p: PodId) -> bool:
 
 def _holds_its_workload(c: Cluster, p: PodId, workload: str) -> bool:
     """Whether a pod on a missing worker gets no replacement. Its kubelet never confirms a deletion."""
+    return Ref.named(workload).kind == "StatefulSet" or not c.pods[p].deleting or _is_recreated(c, workload)
+
+
+def _is_recreated(c: Cluster, workload: str) -> bool:
     ref = Ref.named(workload)
-    if ref.kind == "StatefulSet" or not c.pods[p].deleting:
+    if ref.kind not in DEPLOYMENT_KINDS:
+        return False
+    return deployment_controller.manifest_of(c, DeploymentId(ref.qualified_name)).strategy == "Recreate"
+
+
+def _has_all_pods(c: Cluster, workload: str) -> bool:
+    """Whether each pod exists that its controller creates without waiting for another one."""
+    ref, pods = Ref.named(workload), [c.pods[p] for p in pods_of(c, workload)]
+    if ref.kind == "StatefulSet":
+        return _has_all_ordinals(c, StatefulSetId(ref.qualified_name))
+    if ref.kind == "ReplicaSet":
+        wanted = c.replica_sets[ReplicaSetId(ref.qualified_name)].replicas
+    else:
+        wanted = c.deployments[DeploymentId(ref.qualified_name)].replicas
+    staying = sum(not pod.deleting for pod in pods)
+    return staying >= wanted or (staying < len(pods) and _is_recreated(c, workload))
+
+
+def _has_all_ordinals(c: Cluster, s: StatefulSetId) -> bool:
+    manifest = statefulset_controller.manifest_of(c, s)
+    pods = {int(ordinal): pod for ordinal, _, pod in statefulset_controller.pods_of(c, s)}
+    for ordinal in range(manifest.start, manifest.start + c.stateful_sets[s].replicas):
+        if ordinal not in pods:
+            return False
+        if manifest.pod_management_policy == "OrderedReady" and (pods[ordinal].deleting or not pods[ordinal].ready):
+            break
+    return True
+
+
+def _refuses_pods(c: Cluster, workload: str) -> bool:
+    """Whether a webhook or a quota may keep a workload from a new pod. A quota still counts those of a lost worker.
+
+    The workload behind a webhook is judged by itself.
+    """
+    if not all(webhooks.answers(c, each) for each in c.scope.webhooks):
         return True
-    is_deployment = ref.kind in DEPLOYMENT_KINDS
-    return (
-        is_deployment and deployment_controller.manifest_of(c, DeploymentId(ref.qualified_name)).strategy == "Recreate"
-    )
-
-
-def _may_refuse_pods(c: Cluster) -> bool:
-    """A quota still counts the pods of a lost worker. The workload behind a webhook is judged by itself."""
-    return bool(c.scope.quotas) or not all(webhooks.answers(c, each) for each in c.scope.webhooks)
+    pools = (each for each in pod_pools(c.scope) if each.name == workload) if c.scope.quotas else ()
+    pods = (pod for each in pools for pod in each.templates)
+    charges = ((q, pod) for pod in pods for q in quotas.of_namespace(c, pod.namespace))
+    return any(quotas.refusal(c, q, pod_compute_usage(pod.spec), pod.spec) for q, pod in charges)
 
 
 def _waits_for_the_loss(c: Cluster, p: PodId, missing: Collection[NodeId], among: Collection[NodeId] = ()) -> bool:
@@ -108,9 +157,10 @@ def _waits_for_the_loss(c: Cluster, p: PodId, missing: Collection[NodeId], among
 
 
 def _could_take(c: Cluster, p: PodId, n: NodeId) -> bool:
-    """Whether a node fits a pod, or might if no action had stopped, cordoned or tainted it."""
+    """Whether a node fits a pod, or might if no action had stopped, deleted, cordoned or tainted it."""
     pod, node = c.pods[p], c.nodes[n]
-    if not (is_shut_down(c, n) or node.unschedulable or node.unreachable_no_execute):
+    is_closed = node.unschedulable or node.unreachable_no_execute or node_objects.is_given_up(c, n)
+    if not (is_closed or is_shut_down(c, n)):
         return scheduler.would_fit(c, p, n)
     has_volumes = all(n in each.nodes for each in volumes.usable_nodes(c, p, pod))
     return has_volumes and is_meant_for(c.scope.template(p, pod.owner).spec, c.scope.nodes[n])

@@ -120,6 +120,31 @@ def test_an_excuse_hides_no_damage_on_the_other_workers(name):
     check(system(manifests, fencer(), **options))
 
 
+@pytest.mark.parametrize(
+    ("action", "manifest"),
+    [
+        (
+            "statefulset-controller",
+            workload(kind="StatefulSet", replicas=2, podManagementPolicy="Parallel", pod=apart()),
+        ),
+        ("daemonset-controller", workload(kind="DaemonSet")),
+    ],
+)
+def test_a_pod_that_could_be_created_has_to_exist(action, manifest):
+    """Neither a pod on the lost worker nor a quota with room excuses a controller that replaces no other pod."""
+
+    @process(fair=weak)
+    async def restarter(c: Cluster) -> None:
+        await label("restart")
+        require(has_lost_one(c))
+        delete_pod(c, choose([p for p, pod in c.pods.items() if pod.node and c.machines[pod.node].up]))
+
+    sound = system([manifest, quota({"pods": 100})], restarter, **TWO_WORKERS)
+
+    check(sound)
+    assert_refuted(plant(sound, remove=f"{action}.create_pod"))
+
+
 def test_a_job_still_counts_its_pods():
     """A controller that stops writing the status after a loss is refuted, and the built-in one is not."""
 
@@ -171,7 +196,7 @@ def test_a_worker_that_was_removed_earlier_excuses_no_other_damage():
 
 
 def test_an_own_drain_is_no_second_fault():
-    """A component that drains the last worker for good is refuted. The same drain by the user excuses the workload."""
+    """A component that drains the last worker for good is refuted, although the user may do the same."""
 
     def drained(*, is_wrong):
         @process(fair=weak)

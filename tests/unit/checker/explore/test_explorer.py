@@ -332,7 +332,7 @@ def test_what_was_fixed_into_an_exception_is_an_error(monkeypatch):
 
 @pytest.mark.slow
 def test_garbage_in_the_database_is_harmless():
-    """An entry that breaks nothing is deleted. Those with unknown names or an unknown format stay."""
+    """An entry that breaks nothing is deleted, but those with unknown names or an unknown format stay."""
     database = InMemoryExampleDatabase()
     explore_system(shop(nothing_is_lost), database=database, **SHORT)
     (key,) = database.data
