@@ -23,8 +23,8 @@ def test_a_planted_defect_turns_its_properties_red(defect: Defect) -> None:
     results = checked(defect.planted())
     turned = refuted(worst(results)) - refuted(healthy)
 
-    # The healthy system lacks the part for a test's own actions: see test_restarts_in_outages.py.
-    assert turned - {RESTARTS_IN_OUTAGES.function.__name__} == defect.red
+    # Only a system with own actions has these parts: see test_restarts_in_outages.py and test_own_excuses.py.
+    assert turned - {RESTARTS_IN_OUTAGES.function.__name__, "containers_outlast_the_outage"} == defect.red
     assert {name: healthy[name] for name in defect.red} == dict.fromkeys(defect.red, Verdict.PROVED)
     traces = [trace for name, result in results if name in defect.red for trace in result.traces]
     unnamed = [each.why.blame for each in traces if not any(name in " ".join(each.why.blame) for name in defect.names)]

@@ -123,6 +123,14 @@ def test_a_trace_that_cannot_be_replayed_tells_its_story(name, put_back):
     assert read_json(file)["#meta"]["property"] in ran.out
 
 
+def test_a_changed_guess_is_not_blamed_on_the_manifests(put_back):
+    """The files of this repository are as they were, but today's guess reads other ones."""
+    ran = clusterproof(f"replay {put_back('0.9.0/repositories/base.json')}")
+
+    assert "today's guess" in ran.err
+    assert "manifests have changed" not in ran.said
+
+
 def test_a_trace_runs_a_command_only_with_consent(enter):
     """Without it, the replay is refused, also after an earlier consent."""
     words = f"replay {enter('0.5.0/traces/command/trace.json')}"

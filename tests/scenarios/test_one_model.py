@@ -17,7 +17,7 @@ from support.kubernetes.builder import (
 )
 
 from clusterproof.models.kubernetes.api.topology import HOSTNAME
-from clusterproof.testing import PropertyFailed
+from clusterproof.testing import PropertyFailed, system_from
 
 pytestmark = [pytest.mark.slow, pytest.mark.usefixtures("in_empty_folder")]
 
@@ -53,6 +53,13 @@ def test_the_dumped_nodes_of_any_version_count(question, version):
     small["status"]["nodeInfo"] = {"kubeletVersion": version}
 
     assert run_on(f"check {question}", workload(container=requests(cpu=2), replicas=1), small).code == 1
+
+
+def test_a_test_sees_every_placement():
+    """The simulator counts equal workers once, but the code of a test may name one of them."""
+    states = system_from(manifests=[workload(replicas=1)]).initial_states
+
+    assert {pod.node for c in states for pod in c.pods.values()} == {"kind-worker", "kind-worker2"}
 
 
 def write_blocker(home, **allowed):

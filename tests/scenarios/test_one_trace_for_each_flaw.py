@@ -43,7 +43,7 @@ def test_equal_workers_share_one_trace():
     refuted = [each["object"] for each in results if (each["name"], each["verdict"]) == (DRAIN, "REFUTED")]
     assert refuted == ["Node/worker-1", "Node/worker-2"]
     assert [each["object"] for each in saved()] == ["Node/worker-1"]
-    assert printed.count("user.drain(") == 1
+    assert printed.count("  user.drain(") == 1
     assert f"This is the same flaw as for {DRAIN} [Node/worker-1]." in printed
     for text in (printed, Path("out.html").read_text()):
         assert set(re.findall(r"found/[\w-]+\.json", text)) == {f"found/{DRAIN}-Node-worker-1.json"}

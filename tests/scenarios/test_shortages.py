@@ -208,6 +208,6 @@ def test_pytest_tells_the_steps_once(pytester: pytest.Pytester) -> None:
         check(system_from(manifests="app.yaml", nodes="nodes.yaml", events=["worker-lost"]))
     texts = [each.longreprtext for each in pytester.inline_run().getfailures()]
 
-    assert str(failure.value).count("FAULT crash-node") == 1
+    assert str(failure.value).count("  FAULT crash-node") == 1
     assert sorted(("FAULT" in each, "the same shortage" in each) for each in texts) == [(False, True), (True, False)]
     assert all("Add nodes like node-1" in each for each in (*texts, str(failure.value)))

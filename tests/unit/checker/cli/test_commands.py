@@ -169,8 +169,9 @@ def test_a_trace_that_was_changed_is_refused(
     _tampered(path, change)
     ran = command("replay", str(path), "--target", "bridge.py:system")
 
-    assert (ran.code, ran.out, ran.err.count("\n")) == (2, "", 1)
+    assert (ran.code, ran.err.count("\n")) == (2, 1)
     assert says in ran.err
+    assert ran.out.splitlines()[-1].startswith("not replayed")
 
 
 def test_a_specification_that_was_mended_refutes_its_old_trace(command: Command, bridge: Path) -> None:

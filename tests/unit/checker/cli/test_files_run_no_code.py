@@ -41,7 +41,8 @@ def test_a_trace_runs_no_python(command: Command, here: Path, trace: Path) -> No
     """`replay` refuses a trace whose target is Python, and `graph` draws it without running its code."""
     replayed, drawn = command("replay", str(trace)), command("graph", str(trace), "--out", "pictures")
 
-    assert (replayed.code, replayed.out, replayed.err) == (2, "", f"clusterproof: {trace}: a trace {SAYS}\n")
+    assert (replayed.code, replayed.err) == (2, f"clusterproof: {trace}: a trace {SAYS}\n")
+    assert replayed.out.splitlines()[-1].startswith("not replayed")
     assert drawn.code == 0
     assert f"without the steps that were not taken: {trace}: a trace {SAYS}\n" in drawn.out
     assert not (here / "it-ran").exists()

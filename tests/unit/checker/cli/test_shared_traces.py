@@ -94,7 +94,7 @@ def test_replay_says_what_changed(command: Any, shared: Path, old: str, new: str
     ran = command("replay", str(trace))
 
     assert ran.code == code
-    assert f"the manifests have changed{' since' * (code == 0)}: {says}" in ran.out + ran.err
+    assert f"the manifests have changed: {says}" in ran.out + ran.err
 
 
 @pytest.mark.slow

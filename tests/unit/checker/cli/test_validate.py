@@ -139,7 +139,10 @@ def test_checks_have_bounds_that_logs_do_not(validate) -> None:
     [
         (b'{"action": "sell"', "the line is not JSON"),
         (b"[" * 100_000, "the line is not JSON"),
-        (b'{"action": "s\xe9ll"}', "(column 14); write one object on each line, in UTF-8"),
+        (
+            b'{"action": "s\xe9ll"}',
+            "the line is not JSON: Invalid \\escape (column 14); write one object on each line, in UTF-8",
+        ),
         (b"[1]", "[1] is no event"),
         (b'{"action": "sel"}', "there is no action 'sel'; did you mean sell?"),
         (b'{"action": "sell", "args": {"itme": 1}}', "sell: there is no argument 'itme'; did you mean item?"),
@@ -189,7 +192,7 @@ def test_mistakes_are_refused(validate, log: list[Any], words: str, said: str) -
 def test_encodings_and_standard_input(validate, command, monkeypatch, encoding: str) -> None:
     """Byte order marks, CRLF and blank lines are read from a file and from standard input, and lines are counted."""
     content = f"{json.dumps(TEA)}\r\n\r\n{json.dumps(TEA)}\r\n".encode(encoding)
-    monkeypatch.setattr(sys, "stdin", io.TextIOWrapper(io.BytesIO(content)))
+    monkeypatch.setattr(sys, "stdin", io.TextIOWrapper(io.BufferedReader(io.BytesIO(content))))
 
     assert validate(content)[1].startswith("UNEXPLAINED log:3:")
     assert "standard input:3:" in command("validate", "shop.py:system", "-").out

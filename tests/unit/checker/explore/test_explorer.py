@@ -94,7 +94,7 @@ def test_a_profile_says_how_long_and_how():
     ("options", "why"),
     [
         ({"bounds": Bounds(states=50)}, "the bound of 50 states"),
-        ({"bounds": Bounds(seconds=0.3)}, "the bound of 0.3 seconds"),
+        ({"bounds": Bounds(seconds=0.03)}, "the bound of 0.03 seconds"),
         ({"examples": 3}, "3 scenarios"),
     ],
     ids=["states", "seconds", "examples"],
