@@ -44,6 +44,12 @@ def is_degraded(c: Cluster) -> bool:
     return not all(c.static_pods[s].running for s in parts)
 
 
+def has_completed(c: Cluster, p: PodId) -> bool:
+    """Whether the container of a pod that runs to completion has finished its work."""
+    container = c.containers.get(p) if p in c.scope.ending_pods else None
+    return container is not None and container.state is ContainerState.COMPLETED
+
+
 @step(name=SURVIVE)
 @ignores_names
 def containers_keep_running(before: Cluster, after: Cluster, by: StepInfo, p: PodId) -> Claims:
@@ -60,7 +66,7 @@ def containers_keep_running(before: Cluster, after: Cluster, by: StepInfo, p: Po
         yield from _does_without_api_server(before, after, by, p)
     if not is_degraded(before) or not runs(before, p):
         return
-    if p in after.scope.ending_pods and (k := after.containers.get(p)) and k.state is ContainerState.COMPLETED:
+    if has_completed(after, p):
         return
     says = "without the control plane, only a fault, a failed probe or an earlier deletion stops a container"
     yield claim(by.fault or runs(after, p) or (by.component == "kubelet" and _is_to_stop(before, p)), says, p)

@@ -47,16 +47,11 @@ def excuses_only_pods(c: Cluster) -> bool:
     return c.scope.user.has_own_components and not is_another_worker_away(c)
 
 
-def missing_workers(c: Cluster) -> list[NodeId]:
-    """The workers whose pods nobody can expect to run."""
-    return [*lost_workers(c), *removed_workers(c)]
-
-
 def spared_pods_run(c: Cluster, workload: str, identity: str, complete: Claims) -> Claims:
     """The claims about a workload that has an excuse. complete: its claims without one."""
     if not excuses_only_pods(c):
         return
-    missing, pods = missing_workers(c), pods_of(c, workload)
+    missing, pods = _missing_workers(c), pods_of(c, workload)
     left = [p for p in pods if c.pods[p].node not in missing]
     unwell = [p for p in left if not _is_well(c, p)]
     spared = [p for p in unwell if not _waits_for_the_loss(c, p, missing)]
@@ -74,7 +69,7 @@ def spared_daemons_run(c: Cluster, d: DaemonSetId) -> Claims:
     """The claim about a DaemonSet. Its pod on a lost worker may hold a rollout, so the others may be old."""
     if not excuses_only_pods(c):
         return
-    missing = missing_workers(c)
+    missing = _missing_workers(c)
     without: list[NodeId] = []
     blame: list[PodId] = []
     for n in (n for n in daemonset_controller.desired_nodes(c, d) if not c.machines[n].lost and n not in missing):
@@ -84,6 +79,11 @@ def spared_daemons_run(c: Cluster, d: DaemonSetId) -> Claims:
             without.append(n)
             blame += spared
     yield claim(not without, "every eligible node that is left runs a ready pod of the DaemonSet", d, *without, *blame)
+
+
+def _missing_workers(c: Cluster) -> list[NodeId]:
+    """The workers whose pods nobody can expect to run."""
+    return [*lost_workers(c), *removed_workers(c)]
 
 
 def _is_well(c: Cluster, p: PodId) -> bool:
