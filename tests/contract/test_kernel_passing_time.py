@@ -281,8 +281,8 @@ def test_timers_without_a_clock_are_weakly_fair(is_planted: bool, monkeypatch: p
     if is_planted:
         instances = Compiled._instances
 
-        def all_strong(compiled: Compiled) -> Any:
-            return tuple(attrs.evolve(each, fairness=Fairness.STRONG) for each in instances(compiled))
+        def all_strong(compiled: Compiled, state: Any) -> Any:
+            return tuple(attrs.evolve(each, fairness=Fairness.STRONG) for each in instances(compiled, state))
 
         monkeypatch.setattr(Compiled, "_instances", all_strong)
         assert "the reference interpreter disagrees" in reason_of(system)
