@@ -121,11 +121,6 @@ class LimitKind(Enum):
         ),
         "{about} might exit while the API server is down, because it probably uses leader election",
     )
-    UNSEARCHED_EVENT = (
-        Effect.IS_NAMED,
-        "an event that you did not ask about, whose simulation has failed.",
-        "{about} does not recover from the event {detail} in a simulation. To see why, add --event {detail}",
-    )
     GUESSED_WAIT = (
         Effect.IS_NAMED,
         (
@@ -261,7 +256,7 @@ _OF_THE_INPUT = {
     LimitKind.ONLY_NODE: "you cannot lose your only {detail}",
 }
 """The kinds that hold for a whole input, each with its few words on the first screen."""
-_OF_AN_EVENT = (LimitKind.UNSEARCHED_EVENT, LimitKind.ONLY_SIMULATED, LimitKind.NO_SEARCH, LimitKind.IMPOSSIBLE_EVENT)
+_OF_AN_EVENT = (LimitKind.ONLY_SIMULATED, LimitKind.NO_SEARCH, LimitKind.IMPOSSIBLE_EVENT)
 """The kinds whose detail is the name of an event."""
 
 

@@ -3,9 +3,9 @@
 from __future__ import annotations
 
 DESCRIPTION = """\
-  clusterproof prove                     Does every workload in this folder recover from each event?
-  clusterproof drill -f .                Which Services go down meanwhile, and for how long?
-  clusterproof explore -f . --event all  Does a random run with several events break it?
+  clusterproof prove    Does every workload in this folder recover from each event?
+  clusterproof drill    Which Services go down meanwhile, and for how long?
+  clusterproof explore  Does a random run with several events break it?
 
 clusterproof is a declarative state-machine specification language and model checker for Python,
 with a model of Kubernetes. It finds rollouts that hang, drains that block, and workloads that never
@@ -32,22 +32,13 @@ examples:
   clusterproof prove chart/ --values prod.yaml   the same for a Helm chart
   clusterproof prove --from origin/main          what does a change break?
   clusterproof prove --live --event worker-lost  can your cluster lose a node?
+  clusterproof prove bridge.py:system            check a system that you wrote in Python
 """
 
-PROVE_DEFAULTS = """\
-prove is check with other defaults. For a cluster, it adds --event all unless you name an event, a
-fault, an action or a property, and it only simulates a search that is too large. With --from, the
-rollout of a changed pod template must finish, even if it would also have hung before the change.
-"""
-
-CHECK_EXAMPLES = """\
-examples:
-  clusterproof check bridge.py:system              check a system that you wrote in Python
-  clusterproof check -f k8s/                       do Services stay up when a container crashes?
-  clusterproof check -f k8s/ --fault crash-node=1  do they stay up when a node fails?
-  clusterproof check checks.yaml                   check what a check file asks for
-
-To check that your workloads recover from rollouts, drains and failures, use clusterproof prove.
+QUESTION = """\
+Without --event, a cluster gets all events, unless you name a fault, an action, your own code, or a
+property other than those of recovery. Then one container may crash, and the control plane may stop
+once; --fault NAME=0 turns that off. --drain alone asks only about that drain.
 """
 
 STRICT = """\
@@ -55,8 +46,8 @@ STRICT = """\
 verdict, and on some caveats, such as a pod that fits only on a new node; --explain CODE says
 whether a caveat counts. It fails on `may wait` only if you give your own nodes, and either there is
 only one, or every workload may wait for a lost node. It does not count notes, or the warnings about
-an event that you did not ask about, about properties that leave out recovery, about a Secret that
-may have been renamed, and about the speed of a search.
+properties that leave out recovery, about a Secret that may have been renamed, and about the speed
+of a search.
 """
 
 NEEDS = """\
@@ -71,11 +62,11 @@ traces_service_graph_request_total as text or as the answer of a Prometheus quer
 
 EXPLORE_EXAMPLES = """\
 examples:
-  clusterproof explore hello-server                try the built-in example, for 45 s
-  clusterproof explore -f k8s/ --event all         does everything recover from up to four events?
-  clusterproof explore -f k8s/ --overlaps          which Services go down when two events overlap?
-  clusterproof explore -f k8s/ --set workers=1..3  try your manifests on one to three workers
-  clusterproof explore -f k8s/ --set deployment/web.replicas=1..4 --set pdb/web.minAvailable=0..2
+  clusterproof explore hello-server             try the built-in example, for 45 s
+  clusterproof explore                          does everything recover from up to four events?
+  clusterproof explore k8s/ --overlaps          which Services go down when two events overlap?
+  clusterproof explore k8s/ --set workers=1..3  try your manifests on one to three workers
+  clusterproof explore a.py:system b.py:system  explore several systems, one after the other
 
 Each run takes random steps, and a counterexample is shortened. A random search proves nothing.
 """
@@ -114,7 +105,7 @@ exit codes:
 
 DRILL_EXAMPLES = """\
 examples:
-  clusterproof drill                              drill what clusterproof.yaml says, or an example
+  clusterproof drill                              drill what clusterproof.yaml says, or this folder
   clusterproof drill -f .                         a repository: charts, kustomize, Flux or Argo CD
   clusterproof drill -f k8s/ --nodes nodes.yaml   your manifests, on your nodes
   clusterproof drill --live --drain worker-3      can this node be drained now?

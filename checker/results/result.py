@@ -239,8 +239,6 @@ class CheckResult(Displayed):
     """None if no proof had to be repeated between two timers."""
     cells: tuple[EventCell, ...] = ()
     """For a check of events, the verdict on each workload and event."""
-    unrecovered: tuple[PropertyResult, ...] = ()
-    """What events break, if a command has simulated them without being asked. They change no exit code."""
     scenarios: PlayedScenarios = attrs.Factory(PlayedScenarios)
     """With events, the runs of the cluster as it is written."""
 
@@ -391,16 +389,11 @@ class CheckResult(Displayed):
             **({"kernel": self.second_opinion.to_json()} if self.second_opinion else {}),
             **({"ticking": self.ticking.to_json()} if self.ticking else {}),
             **({"cells": [each.to_json() for each in self.cells]} if self.cells else {}),
-            **({"unrecovered": [*map(_unrecovered, self.unrecovered)]} if self.unrecovered else {}),
             **({"scenarios": self.scenarios.to_json()} if self.scenarios else {}),
             **covered,
             **verified,
             **({"warnings": list(self.warnings)} if self.warnings else {}),
         }
-
-
-def _unrecovered(one: PropertyResult) -> dict[str, str]:
-    return {"name": one.name, "object": one.object_name, "event": one.traces[0].events[0]}
 
 
 def _exploration_json(one: Exploration) -> dict[str, Any]:

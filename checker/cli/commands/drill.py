@@ -17,6 +17,7 @@ from clusterproof.checker.cli.drain_option import drain_report, refuse_conflicts
 from clusterproof.checker.cli.explain_option import explain_codes, is_explained
 from clusterproof.checker.cli.from_option import planned_comparison
 from clusterproof.checker.cli.input_options import input_fields
+from clusterproof.checker.cli.paths import has_input, one_target
 from clusterproof.checker.cli.ray_option import machines_at, ray_address_of
 from clusterproof.checker.cli.shared_options import cores_of
 from clusterproof.checker.interrupts import deferred_interrupts
@@ -52,6 +53,7 @@ from clusterproof.checker.request.errors import UsageError
 from clusterproof.checker.request.merging import parse_settings
 from clusterproof.checker.request.omissions import unit_rows
 from clusterproof.checker.request.request import ALL_EVENTS, DrillChoice, Request, is_number
+from clusterproof.checker.request.targets import require_input
 
 if TYPE_CHECKING:
     from clusterproof.checker.render.html.document import Document
@@ -63,6 +65,14 @@ MAX_SEED, MAX_PLACEMENTS = 999_999_999, 10_000
 def run(options: argparse.Namespace) -> int:
     """Drill, report, and return the exit code."""
     refuse_conflicts(options)
+    paths = [options.target] if options.target else []
+    if options.explain and all(map(is_explained, options.explain)) and not has_input(options, paths):
+        return explain_codes(options.explain)
+    with one_target(options, paths) as own:
+        return _run(own)
+
+
+def _run(options: argparse.Namespace) -> int:
     if options.drain:
         return _drain(options)
     baseline = read_baseline(options.baseline) if options.baseline else None
@@ -83,6 +93,7 @@ def run(options: argparse.Namespace) -> int:
 def _planned(options: argparse.Namespace, progress: ProgressLine) -> tuple[Request, DrillPlan | None]:
     with progress.stages():
         request = expanded(_request(options))
+    require_input(request, options.target)
     progress.close()  # saving prints a line
     check_destinations(options, request)
     save_dump(options, request)

@@ -101,10 +101,11 @@ class CheckStep:
         A file that names its question, but not `large_searches`, asks for full searches. `prove` would only simulate
         the large ones, so such a file keeps `check`.
         """
-        searches_in_full = request.names_a_question and not request.place("large_searches")
+        names_a_question = bool(request.events or request.faults or request.actions or request.properties)
+        searches_in_full = names_a_question and not request.place("large_searches")
         return cls(
             environment=environment,
-            needs_events=request.names_a_question and not request.events,
+            needs_events=names_a_question and not request.events,
             command="check" if searches_in_full else "prove",
         )
 

@@ -12,7 +12,7 @@ from clusterproof.checker.reports.diagnostics.findings import findings
 from clusterproof.checker.repository.fixes.edits import edits_json
 from clusterproof.checker.request.hidden_fields import overriding
 from clusterproof.checker.request.request import Request
-from clusterproof.checker.results.result import CheckResult, PropertyKey, PropertyResult
+from clusterproof.checker.results.result import CheckResult, PropertyKey
 from clusterproof.checker.results.trace import Trace
 from clusterproof.checker.results.trial import Effect, Trial
 from clusterproof.groups import grouped
@@ -24,12 +24,9 @@ from clusterproof.suggested_changes import SuggestedChange
 
 def with_joined_patches(result: CheckResult) -> CheckResult:
     """Untried patches of one object may contradict each other, so each finding's are joined as for a trial."""
-
-    def joined(properties: Sequence[PropertyResult]) -> tuple[PropertyResult, ...]:
-        by_id = {id(old): new for each in findings(properties) for old, new in _joined_traces(each.traces)}
-        return tuple(attrs.evolve(one, traces=tuple(by_id.get(id(e), e) for e in one.traces)) for one in properties)
-
-    return attrs.evolve(result, properties=joined(result.properties), unrecovered=joined(result.unrecovered))
+    by_id = {id(old): new for each in findings(result.properties) for old, new in _joined_traces(each.traces)}
+    joined = (attrs.evolve(one, traces=tuple(by_id.get(id(e), e) for e in one.traces)) for one in result.properties)
+    return attrs.evolve(result, properties=tuple(joined))
 
 
 def _joined_traces(traces: Sequence[Trace]) -> Iterator[tuple[Trace, Trace]]:
@@ -58,10 +55,8 @@ def without_hidden_edits(result: CheckResult, request: Request) -> CheckResult:
         new = attrs.evolve(why, change=shown(why.change), trial=trial)
         return trace if new == why else attrs.evolve(trace, why=new)
 
-    def of_all(properties: Sequence[PropertyResult]) -> tuple[PropertyResult, ...]:
-        return tuple(attrs.evolve(one, traces=tuple(map(of_trace, one.traces))) for one in properties)
-
-    return attrs.evolve(result, properties=of_all(result.properties), unrecovered=of_all(result.unrecovered))
+    properties = (attrs.evolve(one, traces=tuple(map(of_trace, one.traces))) for one in result.properties)
+    return attrs.evolve(result, properties=tuple(properties))
 
 
 def _unless_hidden(line: str, request: Request) -> str:

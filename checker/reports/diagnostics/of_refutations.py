@@ -46,17 +46,6 @@ def counterexample_diagnostics(outcome: ReportData) -> Iterator[Diagnostic]:
         yield _of_flaw(finding, [answer for each in finding.traces for answer in by_trace[id(each)]], outcome)
 
 
-def unrecovered_diagnostics(outcome: ReportData) -> Iterator[Diagnostic]:
-    """A warning for what never recovers from an event that the user has not asked about."""
-    for finding in _flaws(outcome.result.unrecovered):
-        events = shown_events(dict.fromkeys(event for trace in finding.traces for event in trace.events))
-        title = (
-            f"{some_of(finding.objects)} did not recover in a simulation of the event {series(events, 'or')}. "
-            f"To fail on that, add {' '.join(f'--event {each}' for each in events)}."
-        )
-        yield evolve(_of_flaw(finding, (), outcome), level=Level.WARNING, title=title)
-
-
 def _flaws(refuted: Sequence[PropertyResult]) -> Iterator[Finding]:
     """Findings of different properties are one flaw if the same changes of the same objects are meant to mend them."""
 

@@ -10,15 +10,13 @@ from typing import Self
 
 from clusterproof.checker.k8s.cluster.scope.cluster_scope import upgrades_of
 from clusterproof.checker.k8s.events.catalogue import CHECKED_EVENTS, EVENTS_OF_ALL, Event
+from clusterproof.checker.request.question import RECOVERY_PROPERTIES
 from clusterproof.checker.request.request import ALL_EVENTS, RECOVERY, Request
 from clusterproof.data_classes import frozen
 from clusterproof.models.kubernetes.check_scope import EFFECTS
-from clusterproof.models.kubernetes.property_names import SURVIVE
-from clusterproof.properties.nodes import drain_is_not_blocked
-from clusterproof.properties.workloads import CONVERGE
 from clusterproof.wording import dashed
 
-_DEFAULT_NAMES = frozenset({RECOVERY, CONVERGE, drain_is_not_blocked.name, SURVIVE})
+_DEFAULT_NAMES = frozenset({RECOVERY, *RECOVERY_PROPERTIES})
 """The default question and its parts. Naming them selects what is reported, and changes no model."""
 
 
