@@ -154,7 +154,7 @@ class Session:
         stems = numbered(file_stem(f"{trace.property_name} {trace.object_name}"))
         path = next(each for each in (self.directory / f"{stem}.json" for stem in stems) if not each.exists())
         write_trace(as_file(trace, self.directory), path)
-        target = self.subject.request.target
+        target = self.subject.request.target_to_replay
         commands = {"replay": file_command("replay", path, target)}
         if trace.kind not in ("run", "reachable"):
             commands["pin"] = f"{file_command('pin', path, target)} tests"

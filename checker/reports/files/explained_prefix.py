@@ -30,7 +30,7 @@ def write_explained_prefix(result: LogResult, subject: Subject, directory: Path)
         return
     trace, compiled = trace_of(found.end, subject.system)
     path, html = directory / f"{STEM}.json", directory / f"{STEM}.html"
-    replay = file_command("replay", path, subject.request.target) if trace.run else ""
+    replay = file_command("replay", path, subject.request.target_to_replay) if trace.run else ""
     if trace.run:
         trace = trace_with_request(trace, subject.request, subject)
     (answer, where), *rows = rows_of(attrs.evolve(result, failures=((part, found),)))

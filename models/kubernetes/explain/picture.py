@@ -10,6 +10,7 @@ from typing import Any, Literal
 
 import attrs
 
+from clusterproof import Map, SetOf
 from clusterproof.data_classes import frozen
 from clusterproof.models.kubernetes.components import apiserver, node_objects
 from clusterproof.models.kubernetes.components.endpoints import Availability, availability, listens
@@ -24,6 +25,9 @@ from clusterproof.models.kubernetes.kubectl.printers.kinds import DAEMON_SET, DE
 from clusterproof.models.kubernetes.kubectl.printers.table import Options
 from clusterproof.models.kubernetes.state import Cluster, ConditionStatus, ContainerState, Machine, PodPhase
 from clusterproof.models.kubernetes.state.names import NodeId, PodId, pod_name
+from clusterproof.runtime.instances import text_of
+from clusterproof.runtime.records import own_fields
+from clusterproof.state_class import is_state_class
 from clusterproof.wording import counted, some_of
 
 Grade = Literal["good", "waiting", "bad"]
@@ -60,7 +64,7 @@ class PictureItem:
 
 
 Picture = Mapping[str, tuple[PictureItem, ...]]
-"""The items under each heading: Services, Workloads, Custom objects, Nodes."""
+"""The items under each heading: Services, Workloads, Custom objects, Your fields, Nodes."""
 
 
 def picture(instant: Instant) -> Picture:
@@ -71,6 +75,7 @@ def picture(instant: Instant) -> Picture:
         "Services": tuple(_services(instant.cluster, answers=answers)),
         "Workloads": tuple(_workloads(instant, answers=answers)),
         "Custom objects": tuple(_custom_objects(instant.cluster)),
+        "Your fields": tuple(_own_fields(instant.cluster)),
         "Nodes": tuple(_nodes(instant, answers=answers)),
     }
 
@@ -125,6 +130,21 @@ def _custom_objects(c: Cluster) -> Iterator[PictureItem]:
         if custom_object.exists:
             status = (f"{path}: {value}" for path, value in custom_object.status.items() if value not in (None, ""))
             yield PictureItem(name=o, really=", ".join(status) or "no status yet")
+
+
+def _own_fields(c: Cluster) -> Iterator[PictureItem]:
+    """The fields of the user's subclass."""
+    return (PictureItem(name=name, really=_text(getattr(c, name))) for name in own_fields(type(c)))
+
+
+def _text(value: Any) -> str:
+    if is_state_class(type(value)):
+        return f"({', '.join(f'{k}: {_text(v)}' for k, v in attrs.asdict(value, recurse=False).items())})"
+    if isinstance(value, Map):
+        return ", ".join(f"{text_of(key)}: {_text(each)}" for key, each in value.items()) or "empty"
+    if isinstance(value, SetOf | frozenset | tuple):
+        return ", ".join(map(_text, value)) or "empty"
+    return text_of(value)
 
 
 # ---------------------------------------------------------------- nodes and their pods
