@@ -87,9 +87,9 @@ CHECKPOINTS = """\
 """
 
 RUNS = """\
-With --event, --examples N gives each group of workloads N scenarios, besides the runs of single
-events, and --set takes no ranges. A search may take a quarter longer than --bound seconds. It uses
-several cores only on Linux, and a seed gives the same runs on any number of cores.
+With events, --examples N gives each group of workloads N scenarios, besides the runs of single
+events. A search may take a quarter longer than --bound seconds, and each target has that time. It
+uses several cores only on Linux, and a seed gives the same runs on any number of cores.
 """
 
 EXPLORE_EXIT_CODES = """\

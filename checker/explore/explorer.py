@@ -27,21 +27,7 @@ from clusterproof.system import Bounds, System
 
 
 def explore_system(system: System[Any], **options: Any) -> CheckResult:
-    """Search a system at random for counterexamples. Finding none proves nothing, and finding one raises no exception.
-
-    Keyword Args:
-        properties: the names of the properties to check; default: all.
-        profile: "dev" (default), "ci" or "nightly".
-        bounds: seconds, states, memory and depth (the steps of a walk); default: those of the profile.
-        seed: the seed of all random choices. It gives the same findings with any number of workers.
-        workers: the number of cores to use.
-        database: a Hypothesis database that keeps counterexamples, to try them first next time.
-        stop_at_first: whether to stop at the first counterexample.
-        examples, steps, show, progress: see `explore_scopes`.
-
-    Raises:
-        SpecError: for a wrong specification or an unknown name.
-    """
+    """Search one system, with the options of `explore_scopes`."""
     return explore_scopes([ScopeChoice(make=lambda: system)], **options)
 
 

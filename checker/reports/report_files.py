@@ -30,6 +30,8 @@ class Report:
 
     command: str
     """The name of the command."""
+    target: str = ""
+    """What it is about, if the command has several reports."""
     result: Any
     """The DrillResult of a drill, or the ReportData of a check or a random search."""
     answers: Sequence[Answer]
@@ -75,7 +77,7 @@ class Report:
         else:
             answer = counted(count, "finding") if count else "no findings"
             answer += f", and {Reason.INCOMPLETE.words}" if self.missing else ""
-        return f"clusterproof {self.command}: {answer}"
+        return f"clusterproof {self.command}{self.target and ' '}{self.target}: {answer}"
 
     @property
     def missing(self) -> list[Gap]:

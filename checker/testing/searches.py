@@ -12,6 +12,7 @@ from clusterproof.checker.check.complete import AUTO_ORDERS, check_system
 from clusterproof.checker.request.argument_types import FilePath
 from clusterproof.checker.request.errors import UsageError
 from clusterproof.checker.results.result import CheckResult
+from clusterproof.checker.running.one_check import OneCheck
 from clusterproof.checker.search.shared.memory import rare_collections
 from clusterproof.checker.search.shared.time_left import SECONDS_AFTER_FAILURE
 from clusterproof.checker.testing.building import source_of
@@ -38,6 +39,9 @@ def check(
 ) -> CheckResult:
     """Check a system exhaustively, and fail unless every property that makes a claim is PROVED.
 
+    A cluster must recover from all events, unless the test names events, faults, actions, its own code or other
+    properties. Every search is complete, however long it takes.
+
     A mistake in the manifests fails, too. A finding passes if an annotation or the check file of the system accepts it.
     Caveats and warnings give a SpecWarning. No fix is tried, and the search ends about three seconds after the first
     counterexample, unless findings are accepted.
@@ -63,8 +67,9 @@ def check(
     if source := source_of(system):
         from clusterproof.checker.testing.in_tests import check_source  # Hypothesis is slow to load
 
+        how = OneCheck(orders=orders, seconds_after_failure=SECONDS_AFTER_FAILURE)
         result, subject = check_source(
-            source, properties, bounds, orders, engine=engine, sliced=sliced, symmetry=symmetry, reductions=reductions
+            source, properties, bounds, how, engine=engine, sliced=sliced, symmetry=symmetry, reductions=reductions
         )
         return passed(result, system, subject, out, allow_undetermined=allow_undetermined)
     with rare_collections():
@@ -94,6 +99,8 @@ def explore(
     out: FilePath = "",
 ) -> CheckResult:
     """Search a system at random, and fail if a counterexample is found. Passing proves nothing.
+
+    A cluster gets the same question as in `check`.
 
     Args:
         system: the system to search.

@@ -42,7 +42,7 @@ def write_for_github(report: Report) -> None:
             if report.summary is not None:
                 file.write(report.summary.markdown() + "\n")
             else:
-                file.write(summary(report))
+                file.write(summary(report, MAX_BYTES - file.tell()))  # the reports of one step share the file
 
 
 def annotation_lines(found: list[Alert], missing: Sequence[Gap]) -> Iterator[str]:
@@ -75,7 +75,7 @@ def _property(text: str) -> str:
     return _data(text).replace(":", "%3A").replace(",", "%2C")
 
 
-def summary(report: Report) -> str:
+def summary(report: Report, max_bytes: int = MAX_BYTES) -> str:
     """The summary as Markdown: what is missing, a diagram, the findings with their places, and the whole report."""
     found, text, missing, diagram = alerts(report.answers), report.text, report.missing, report.diagram()
     lines = [f"### {markdown(printable(report.title))}", ""]
@@ -91,7 +91,7 @@ def summary(report: Report) -> str:
     opened = "" if found else " open"
     lines += [f"<details{opened}><summary>The whole report</summary>", "", f"{fence}text", text.rstrip("\n"), fence]
     whole = "\n".join([*lines, "", "</details>", "", ""])
-    if len(encoded(whole)) > MAX_BYTES:
+    if len(encoded(whole)) > max_bytes:
         return "\n".join(
             [*lines[:2], *filter(None, [diagram]), "The report is too long for this page; the log has it.", "", ""]
         )

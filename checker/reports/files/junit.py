@@ -22,17 +22,23 @@ _ELEMENTS = {
 }
 
 
-def junit_text(report: Report) -> str:
-    """The whole file."""
-    name = f"clusterproof.{report.command}"
+def junit_text(*reports: Report) -> str:
+    """The whole file, with a test suite for each report."""
+    root = Element("testsuites")
+    root.extend(map(_suite, reports))
+    indent(root)
+    return '<?xml version="1.0" encoding="utf-8"?>\n' + tostring(root, encoding="unicode") + "\n"
+
+
+def _suite(report: Report) -> Element:
+    name = printable(".".join(filter(None, ["clusterproof", report.command, report.target])))
     answers = [*map(Gap.as_answer, report.gaps), *map(_skipping_weakness, report.answers)]
     if not report.conclusion.passes and not any(each.fails for each in answers):
         answers.append(Answer(name="conclusion", state="no answer", text=report.conclusion.exit_line()))
     states = [answer.state for answer in answers]
     counts = {f"{_ELEMENTS[state]}s": states.count(state) for state in ("finding", "no answer")}
     numbers = {"tests": len(states), **counts, "skipped": sum(_ELEMENTS.get(state) == "skipped" for state in states)}
-    root = Element("testsuites")
-    suite = SubElement(root, "testsuite", {"name": name, **{key: str(number) for key, number in numbers.items()}})
+    suite = Element("testsuite", {"name": name, **{key: str(number) for key, number in numbers.items()}})
     for answer in answers:
         title = f"{answer} ends" if answer.is_stuck else str(answer)  # the same cell may also have an outage
         case = SubElement(suite, "testcase", {"classname": name, "name": printable(title)})
@@ -46,8 +52,7 @@ def junit_text(report: Report) -> str:
             if answer.excuse:
                 yes += f" once the lost worker returns; it may wait, because {answer.excuse}"
             SubElement(case, "system-out").text = printable(f"{yes}{but(answer.limits)}")
-    indent(root)
-    return '<?xml version="1.0" encoding="utf-8"?>\n' + tostring(root, encoding="unicode") + "\n"
+    return suite
 
 
 def _skipping_weakness(answer: Answer) -> Answer:

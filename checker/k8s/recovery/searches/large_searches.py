@@ -41,7 +41,7 @@ GENERAL_STATES_FACTOR = 10
 MAX_GENERAL_PODS = 3
 """With more pods, that factor shrinks in proportion. For 20 pods, ten times the states took 42 seconds and 1 GiB."""
 MAX_ADDED_STATES = 100_000
-"""Without that setting, the allowance of a search that `--event all` adds for a circular wait."""
+"""The allowance of a search that `--event all` adds for a circular wait, if named faults rule out the others."""
 
 
 def can_be_simulated(request: Request) -> bool:
@@ -69,7 +69,7 @@ def allowance_of(request: Request, question: Question, bounds: Bounds) -> tuple[
     states = math.inf if bounds.states is None else bounds.states
     if _has_allowance(request) and states >= MAX_STATES:
         return bounds, LimitKind.LARGE_SEARCH
-    if question.is_added and states > MAX_ADDED_STATES:
+    if request.simulates_large_searches and question.is_added and states > MAX_ADDED_STATES:
         return attrs.evolve(bounds, states=MAX_ADDED_STATES), LimitKind.ONLY_SIMULATED
     return bounds, None
 

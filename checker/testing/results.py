@@ -1,0 +1,89 @@
+"""The searches that return their result instead of failing a test. They ask what `check` and `explore` ask."""
+
+from __future__ import annotations
+
+import inspect
+from collections.abc import Callable
+from functools import wraps
+from typing import Any, ParamSpec
+
+import attrs
+
+from clusterproof.checker.check import complete
+from clusterproof.checker.request.subject import Subject
+from clusterproof.checker.results.result import CheckResult, PropertyResult
+from clusterproof.checker.results.verdict import Verdict
+from clusterproof.checker.running.one_check import OneCheck
+from clusterproof.checker.testing.accepted import expected_in_tests
+from clusterproof.checker.testing.building import Source, source_of
+from clusterproof.system import Bounds, System
+
+_Arguments = ParamSpec("_Arguments")
+_OF_THE_REQUEST = {"engine": "auto", "sliced": None, "symmetry": None, "reductions": True}
+
+
+def _source_with_events(system: System[Any], options: dict[str, Any]) -> Source | None:
+    """The source of a cluster whose question has events. Each event is a system of its own, so no engine takes it."""
+    if options.get("properties") is not None:
+        options["properties"] = [*options["properties"]]
+    source = source_of(system)
+    return source if source and source.question(options.get("properties")).events else None
+
+
+def _also_for_events(search: Callable[_Arguments, CheckResult]) -> Callable[_Arguments, CheckResult]:
+    """The check of one system, extended to clusters with events, with the same arguments."""
+
+    @wraps(search)
+    def extended(system: System[Any], **options: Any) -> CheckResult:
+        source = _source_with_events(system, options)
+        return complete.check_system(system, **options) if source is None else _checked(source, options)
+
+    return extended  # type: ignore[return-value]  # `wraps` gives it the signature
+
+
+def _checked(source: Source, options: dict[str, Any]) -> CheckResult:
+    from clusterproof.checker.testing.in_tests import check_source  # Hypothesis is slow to load
+
+    inspect.signature(complete.check_system).bind(None, **options)  # a misspelt argument raises TypeError
+    check = OneCheck(**{name: options[name] for name in attrs.fields_dict(OneCheck) if name in options})
+    request = {name: options.get(name, default) for name, default in _OF_THE_REQUEST.items()}
+    return _with_mistakes(*check_source(source, options.get("properties"), options.get("bounds"), check, **request))
+
+
+check_system = _also_for_events(complete.check_system)
+
+
+def explore_system(system: System[Any], **options: Any) -> CheckResult:
+    """Search a system at random for counterexamples. Finding none proves nothing, and finding one raises no exception.
+
+    Keyword Args:
+        properties: the names of the properties to check; default: all.
+        profile: "dev" (default), "ci" or "nightly".
+        bounds: seconds, states, memory and depth (the steps of a walk); default: those of the profile.
+        seed: the seed of all random choices. It gives the same findings with any number of workers.
+        workers: the number of cores to use.
+        database: a Hypothesis database that keeps counterexamples, to try them first next time.
+        stop_at_first: whether to stop at the first counterexample.
+        examples, steps, show, progress: see `explore_scopes`.
+
+    Raises:
+        SpecError: for a wrong specification or an unknown name.
+    """
+    from clusterproof.checker import explore  # Hypothesis is slow to load
+    from clusterproof.checker.running.one_search import OneSearch
+    from clusterproof.checker.testing.in_tests import explore_source
+
+    if (source := _source_with_events(system, options)) is None:
+        return explore.explore_system(system, **options)
+    properties, bounds = options.pop("properties", None), options.pop("bounds", None)
+    return _with_mistakes(*explore_source(source, properties, OneSearch(bounds=bounds or Bounds(), **options)))
+
+
+def _with_mistakes(result: CheckResult, subject: Subject) -> CheckResult:
+    """The result with each mistake that would fail a test as a refuted property, because its caller sees no report."""
+    judged = expected_in_tests(subject).judge(result, subject).mistakes
+    refuted = (
+        PropertyResult(name=one.code, kind="always", object_name=one.about, verdict=Verdict.REFUTED, reason=one.text)
+        for one in (each.mistake for each in judged if each.fails)
+    )
+    return attrs.evolve(result, properties=(*result.properties, *refuted))
