@@ -3,6 +3,8 @@
 from __future__ import annotations
 
 import functools
+import inspect
+from types import FunctionType
 from typing import Any, TypeVar, dataclass_transform
 
 import attrs
@@ -61,6 +63,7 @@ def state(cls: type[T]) -> type[T]:
     for base in cls.__mro__:
         for name, member in vars(base).items():
             _refuse_member(f"{cls.__name__}.{name}", name, member, own=base is cls)
+    _refuse_hidden_methods(cls)
     made = frozen(cls, kw_only=True)
     attributes: tuple[attrs.Attribute[Any], ...] = made.__attrs_attrs__  # type: ignore[attr-defined]
     for attribute in attributes:
@@ -95,6 +98,15 @@ def _refuse_member(where: str, name: str, member: object, *, own: bool) -> None:
     if own and name == "__attrs_post_init__":
         message = f"{where} is not called when an action assigns to a field.\n"
         raise SpecError(message + "  write field(validator=...), or an @always property")
+
+
+def _refuse_hidden_methods(cls: type) -> None:
+    """Raise SpecError for a method or a property with the name of an inherited field, which attrs would drop."""
+    for inherited in getattr(cls, "__attrs_attrs__", ()):
+        is_method = isinstance(vars(cls).get(inherited.name), property | FunctionType)
+        if is_method and inherited.name not in inspect.get_annotations(cls):  # or else it is the field's new default
+            message = f"{cls.__name__}.{inherited.name}: a base class has a field of this name.\n"
+            raise SpecError(message + "  give the method another name")
 
 
 def _refuse_field(where: str, attribute: attrs.Attribute[Any]) -> None:

@@ -1,4 +1,4 @@
-"""Drawn controllers with own fields get the same verdicts with all reductions and from the unreduced reference engine."""
+"""Drawn controllers with own fields get the same verdicts with all reductions as from the plain reference engine."""
 
 from collections import Counter
 from collections.abc import Callable

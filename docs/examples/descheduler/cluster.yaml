@@ -2,7 +2,6 @@ apiVersion: v1
 kind: Pod
 metadata: {name: big}
 spec:
-  nodeName: kind-worker2
   containers: [{name: big, image: "big:1", resources: {requests: {cpu: 3500m}}}]
 ---
 apiVersion: apps/v1

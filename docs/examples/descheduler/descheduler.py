@@ -1,9 +1,8 @@
 """A descheduler that spreads the pods of an application over the workers."""
 
 from clusterproof import Component, System, require, weak
-from clusterproof.testing import Cluster, NodeId, PodId, evict_pod, labels_of, node_is_ready, system_from
+from clusterproof.testing import Cluster, PodId, evict_pod, labels_of, node_is_ready, system_from, workers_of
 
-WORKERS = [NodeId("kind-worker"), NodeId("kind-worker2")]
 descheduler = Component("descheduler", fair=weak, within_seconds=60)
 
 
@@ -13,7 +12,7 @@ def remove_duplicate(c: Cluster, p: PodId) -> None:
     require(p in c.pods and all(each.ready and not each.deleting for each in c.pods.values()))
     used = [c.pods[q].node for q in c.pods if labels_of(c, q) == labels_of(c, p)]
     require(used.count(c.pods[p].node) > 1)
-    targets = [n for n in WORKERS if n not in used and node_is_ready(c, n)]
+    targets = [n for n in workers_of(c) if n not in used and node_is_ready(c, n)]
     require(targets)
     require(evict_pod(c, p))
 

@@ -9,6 +9,7 @@ from clusterproof.testing import (
     NodeId,
     PodId,
     PropertyFailed,
+    api_answers,
     built_in,
     check,
     delete_pod,
@@ -16,12 +17,11 @@ from clusterproof.testing import (
     explore,
     plant,
     pods_of,
-    stop_node,
     system_from,
+    workers_of,
 )
 
 SURVIVE = "running-workloads-survive-control-plane-loss"
-CONTROL_PLANE, WORKER = NodeId("multinode-nodeport-control-plane"), NodeId("multinode-nodeport-worker")
 
 
 def after(c: Cluster, action: str, *arguments: str, choice: str = "") -> Cluster:
@@ -37,11 +37,12 @@ def test_from_apply_to_a_container() -> None:
     (replica_set,) = c.replica_sets
     c = after(c, "replicaset-controller.create_pod", replica_set)
     (pod,) = pods_of(c, "Deployment/hello-server")
-    c = after(c, "scheduler.bind", pod, choice=f"node={WORKER}")
-    c = after(c, "kubelet.start_container", WORKER, pod)
-    c = after(c, "kubelet.report_status", WORKER, pod)
+    worker = workers_of(c)[0]
+    c = after(c, "scheduler.bind", pod, choice=f"node={worker}")
+    c = after(c, "kubelet.start_container", worker, pod)
+    c = after(c, "kubelet.report_status", worker, pod)
     print(c)  # noqa: T201
-    assert c.containers[pod].node == WORKER
+    assert c.containers[pod].node == worker
 
 
 def test_both_invariants() -> None:
@@ -60,12 +61,12 @@ def test_the_kubelet_is_a_function() -> None:
 
     assert pod in c.containers
     assert pod not in stopped.containers
-    assert stop.outcomes(edited(c, stop_node, CONTROL_PLANE), node, pod) == {}
+    assert stop.outcomes(after(c, "fault.stop_control_plane"), node, pod) == {}
 
 
 def stop_too_early(c: Cluster, n: NodeId, p: PodId) -> None:
     """This kubelet takes the silence of the API server for the deletion of its pods."""
-    if not c.machines[CONTROL_PLANE].up and p in c.containers and c.containers[p].node == n:
+    if not api_answers(c) and p in c.containers and c.containers[p].node == n:
         del c.containers[p]
     else:
         built_in("kubelet.stop_container").function(c, n, p)

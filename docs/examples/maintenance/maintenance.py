@@ -1,9 +1,7 @@
 """A controller that drains and reboots each worker. It has a race."""
 
 from clusterproof import Claims, System, claim, label, process, require, step, weak
-from clusterproof.testing import Cluster, NodeId, PodId, evict_pod, pods_of, stop_node, system_from
-
-WORKERS = [NodeId("kind-worker"), NodeId("kind-worker2")]
+from clusterproof.testing import Cluster, NodeId, PodId, evict_pod, pods_of, stop_node, system_from, workers_of
 
 
 def pods_on(c: Cluster, node: NodeId) -> tuple[PodId, ...]:
@@ -11,7 +9,7 @@ def pods_on(c: Cluster, node: NodeId) -> tuple[PodId, ...]:
     return tuple(p for p in pods_of(c, "Deployment/web") if c.pods[p].node == node)
 
 
-@process(ids=WORKERS, fair=weak)
+@process(ids=workers_of, fair=weak)
 async def maintainer(c: Cluster, me: NodeId) -> None:
     """Drain a worker, wait, and reboot it."""
     await label("list")
@@ -34,7 +32,7 @@ async def maintainer(c: Cluster, me: NodeId) -> None:
 @step
 def reboots_only_empty_nodes(before: Cluster, after: Cluster) -> Claims:
     """No pod is on a worker when it stops."""
-    for node in WORKERS:
+    for node in workers_of(before):
         if before.machines[node].up and not after.machines[node].up:
             yield claim(not pods_on(before, node), "a node is empty when it reboots", *pods_on(before, node))
 
