@@ -38,8 +38,8 @@ def one_target(options: argparse.Namespace, paths: Sequence[str]) -> Generator[a
     """Like `each_target`, for a command that takes only one system or check file."""
     with each_target(options, paths) as (first, *others):
         if others:
-            both = f"{first.target} and {others[0].target}"
-            raise UsageError(f"{both} are each a check file or a system; write only one of them")
+            both = f"{name_of(first)} and {name_of(others[0])}"
+            raise UsageError(f"{both} each need a check of their own; write only one of them")
         yield first
 
 
@@ -94,8 +94,20 @@ def _sorted(options: argparse.Namespace, paths: Sequence[str]) -> list[argparse.
     if not all(paths):
         raise UsageError("a path is empty; write a file or a folder, or . for the current folder")
     targets = [each for each in paths if _is_target(each, is_alone=len(paths) == 1)]
-    manifests = [*(each for each in paths if each not in targets), *options.filename]
-    return [argparse.Namespace(**vars(options) | {"target": each, "filename": manifests}) for each in targets or [""]]
+    manifests = [each for each in paths if each not in targets]
+    if not targets or (manifests and not all(map(os.path.isfile, targets))):
+        runs = [("", manifests), *((each, []) for each in targets)]  # only check files take further manifests
+    else:
+        runs = [(each, manifests) for each in targets]
+    return [
+        argparse.Namespace(**vars(options) | {"target": target, "filename": [*own, *options.filename]})
+        for target, own in runs
+    ]
+
+
+def name_of(options: argparse.Namespace) -> str:
+    """What the user has typed for one of the results of `each_target`."""
+    return str(options.target or " ".join(options.filename))
 
 
 def _is_target(path: str, *, is_alone: bool) -> bool:

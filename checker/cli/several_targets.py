@@ -10,6 +10,7 @@ import attrs
 
 from clusterproof.checker import work_clock
 from clusterproof.checker.cli.command_line import complain
+from clusterproof.checker.cli.paths import name_of
 from clusterproof.checker.render.escape import printable
 from clusterproof.checker.reports.conclusion.answers import Answer
 from clusterproof.checker.reports.files.destinations import (
@@ -35,12 +36,12 @@ REFUTED = 1
 def run_each(runs: Sequence[argparse.Namespace], search: Callable[[argparse.Namespace], Report]) -> int:
     """Report on each target, and return the exit code. A target that cannot be searched does not stop the others."""
     _check_options(runs)
-    reports = [_without_answer(each.target, "the command ended before it") for each in runs]
+    reports = [_without_answer(name_of(each), "the command ended before it") for each in runs]
     codes: dict[str, int] = {}
     junit, is_saved = runs[0].junit, True
     for number, options in enumerate(runs):
-        print(f"== {printable(options.target)}", flush=True)
-        reports[number], codes[options.target] = _delivered(_with_own_folder(options, number + 1), search)
+        print(f"== {printable(name_of(options))}", flush=True)
+        reports[number], codes[name_of(options)] = _delivered(_with_own_folder(options, number + 1), search)
         if junit:  # after each target, so that a run that is killed leaves the answers that it has
             is_saved = deliver_suites(reports, junit)
         print()
@@ -56,8 +57,10 @@ def run_each(runs: Sequence[argparse.Namespace], search: Callable[[argparse.Name
 def _check_options(runs: Sequence[argparse.Namespace]) -> None:
     """Raise UsageError for a result that has room for only one target, or that would replace a target."""
     files = destinations_of(runs[0])
-    for name in (*(each for each in files if each != "junit"), *(["baseline"] if runs[0].baseline else [])):
-        raise UsageError(f"--{name} is about one target; run the command once for each, or use --junit")
+    if others := files.keys() - {"junit"}:
+        raise UsageError(f"--{min(others)} takes the result of one target; use --junit, or run the command for each")
+    if runs[0].baseline:
+        raise UsageError("--baseline has the findings of one target; run the command for each")
     if STANDARD_OUTPUT in files.values():
         raise UsageError("--junit -: with several targets, write the name of a file")
     for each in runs:
@@ -66,20 +69,22 @@ def _check_options(runs: Sequence[argparse.Namespace]) -> None:
 
 def _with_own_folder(options: argparse.Namespace, number: int) -> argparse.Namespace:
     """The options for one target. It has its own time limit, and its own folder for traces and pictures."""
-    file = options.target.rpartition(":")[0] if is_python(options.target) else options.target
+    file = options.target.rpartition(":")[0] if is_python(options.target) else options.target or "manifests"
     out = options.out and str(Path(options.out, f"{number}-{Path(file.removesuffix('.py')).name}"))
     return argparse.Namespace(**vars(options) | {"out": out, "junit": None, "began": work_clock.now()})
 
 
 def _delivered(options: argparse.Namespace, search: Callable[[argparse.Namespace], Report]) -> tuple[Report, int]:
     try:
-        report = attrs.evolve(search(options), target=options.target)
+        report = attrs.evolve(search(options), target=name_of(options))
     except BrokenPipeError:
         raise
     except Exception as error:  # noqa: BLE001  (users see any error in one line)
         text, code = message_and_code(error)
         complain(text, code, place_of(error))
-        report = _without_answer(options.target, "it could not be searched; see the log")  # an error may quote anything
+        report = _without_answer(
+            name_of(options), "it could not be searched; see the log"
+        )  # an error may quote anything
         is_written(lambda: write_for_github(report))
         return report, code
     return report, deliver(report, options)

@@ -182,17 +182,20 @@ KEYS: Mapping[str, Key] = {
         "files and folders of manifests", lambda: {"anyOf": [PATH, {"type": "array", "items": PATH, "minItems": 1}]}
     ),
     "namespace": Key("the only namespace to check", lambda: {"type": ["string", "null"]}),
-    "events": Key("the events from which everything must recover, or all; a drill has its own", dict),
+    "events": Key("the events from which everything must recover; default: all. A drill has its own", dict),
     "actions": Key("what the user may do, once each", _actions),
     "faults": Key("how often each fault may happen: a number, or unbounded", _faults),
-    "properties": Key("the properties to check; default: all that ordinary clusters keep", _names_or_text(_properties)),
+    "properties": Key(
+        "the properties to check; default: those of recovery, or without events all that ordinary clusters keep",
+        _names_or_text(_properties),
+    ),
     "bounds": Key("when to stop: states, seconds (default: 600), depth or memory", lambda: _mapping(BOUNDS)),
     "scope": Key("settings, as for --set, such as {workers: 3}; clusterproof list shows them", dict),
     "reductions": Key("off: search every state, order and placement", _switch),
     "undetermined": Key("allow: exit code 0 if a property is UNDETERMINED", lambda: {"enum": [*UNDETERMINED, None]}),
     "large_searches": Key(
-        "simulate: an event whose search is too large passes if its simulations do. It is the default of prove, "
-        "and init writes it. Elsewhere, the default is search",
+        "simulate: an event whose search is too large passes if its simulations do. It is the default of the "
+        "commands, and init writes it. In pytest, the default is search",
         lambda: {"enum": [*LARGE_SEARCHES, None]},
     ),
     "accept": Key("accepted findings, such as replicas-converge", lambda: _one_or_more(TEXT)),

@@ -76,6 +76,8 @@ def test_a_recipe_tells_the_flaw_from_its_fix(checkout: Checkout, tmp_path: Path
     manifests.mkdir(parents=True)
     (manifests / "all.yaml").write_text(app())
     (manifests.parent / "clusterproof.yaml").write_text("sources: [k8s]")
+    (manifests.parent / "specs").mkdir()
+    (manifests.parent / "specs/lock.py").write_text("from clusterproof.models.philosophers import system")
     stub(tmp_path, "bin/curl", "")
     shell(HISTORY, tmp_path).check_returncode()
 

@@ -3,7 +3,6 @@
 from __future__ import annotations
 
 import io
-import shlex
 import shutil
 import subprocess
 import sys
@@ -13,7 +12,6 @@ import pytest
 from support.harness.commands import Ran, run_command
 from support.kubernetes.builder import app, as_text, budget, quota, thing, with_metadata, workload
 
-from clusterproof.checker.cli.arguments import command_parser
 from clusterproof.checker.cli.commands import check
 from clusterproof.checker.request.errors import UsageError
 
@@ -65,27 +63,18 @@ def without_measurements(data):
 
 @pytest.mark.slow
 @pytest.mark.parametrize(("more", "code"), [("", 0), (BLOCKING, 1)])
-def test_it_writes_the_files_of_its_long_form(more, code):
-    """The JSON, JUnit, SARIF and comment are those of `check` with all events and simulated large searches."""
+def test_both_names_write_the_same_files(more, code):
+    """The JSON, JUnit, SARIF and comment depend neither on the name of the command, nor on `-f`."""
     write(k8s__web=as_text(WEB, more))
     kinds = ("junit", "sarif", "comment")
 
     short = prove("k8s " + " ".join(f"--{each} short.{each}" for each in kinds))
-    write(k8s__clusterproof="large_searches: simulate")
-    long = run_command("check", "-f", "k8s", "--event=all", *QUICK, *(f"--{each}=long.{each}" for each in kinds))
+    long = run_command("check", "-f", "k8s", *QUICK, *(f"--{each}=long.{each}" for each in kinds))
 
     assert (short.code, long.code) == (code, code)
     assert without_measurements(short.data) == without_measurements(long.data)
     for each in kinds:
         assert Path(f"short.{each}").read_text() == Path(f"long.{each}").read_text()
-
-
-def test_it_takes_every_option_of_check():
-    """An option that is added to one command reaches the other one."""
-    [commands] = command_parser()._subparsers._group_actions
-    options = [{*commands.choices[name]._option_string_actions} for name in ("prove", "check")]
-
-    assert options[0] == options[1]
 
 
 @pytest.mark.parametrize(
@@ -133,11 +122,14 @@ def test_it_takes_the_nearest_check_file(request_for, monkeypatch, text, target,
         ("", "events: rollout", ("rollout",), True),
         ("", "large_searches: search", ("all",), False),
         ("--environment a", "environments: {a: {large_searches: search}}", ("all",), False),
-        ("--fault crash-node", "", (), False),
-        ("--property service-available", "", (), False),
-        ("--drain worker-1", "", (), False),
-        ("", "faults: {crash-node: 1}", (), False),
-        ("philosophers", "", (), False),
+        ("--property replicas-converge --property drain_is_not_blocked", "", ("all",), True),
+        ("--fault crash-node", "", (), True),
+        ("--property service-available", "", (), True),
+        ("--property replicas-converge --property service-available", "", (), True),
+        ("--drain worker-1", "", (), True),
+        ("", "faults: {crash-node: 1}", (), True),
+        ("", "actions: [{drain: worker-1}]", (), True),
+        ("philosophers", "", (), True),
     ],
 )
 def test_its_defaults_give_way_to_the_user(request_for, words, own, events, simulates):
@@ -166,6 +158,7 @@ def test_a_folder_without_workloads_does_not_pass(text):
     [
         ("checks.yaml", "checks.yaml names no manifests"),
         ("checks.yaml hello-server", "write only one of them"),
+        ("a.yaml hello-server", "write only one of them"),
         ("helo-server", "did you mean hello-server?"),
         ("a.yaml missing.yaml", "missing.yaml"),
         ("a.yaml --unknown", "unrecognized arguments: --unknown"),
@@ -254,28 +247,6 @@ def test_other_old_flaws_stay_known():
         ran = prove(f"new.yaml --from old.yaml {words}")
 
         assert (ran.code, {key for key, word in ran.shown.items() if word not in ("unchanged", "-")}) == (0, {ROLLOUT})
-
-
-@pytest.mark.slow
-def test_check_keeps_its_answer_about_a_change():
-    """It searches no rollout whose model is the same."""
-    write(old=HANGS, new=NEW_IMAGE)
-
-    ran = run_command("check", "-f", "new.yaml", "--from", "old.yaml", "--event", "rollout", *QUICK)
-
-    assert (ran.code, ran.shown[ROLLOUT]) == (0, "unchanged")
-
-
-@pytest.mark.slow
-def test_check_leads_to_prove():
-    """The command that a check without a question prints finds the flaw that the check has not asked about."""
-    write(k8s__web=as_text(app(replicas=2), budget(minAvailable=2)))
-
-    ran = run_command("check", "-f", "k8s", "--workers", "3", *QUICK)
-    words = shlex.split(ran.out.splitlines()[2].partition(": clusterproof ")[2])
-
-    assert (ran.code, words) == (0, ["prove", "k8s", "--workers", "3"])
-    assert run_command(*words, *QUICK).code == 1
 
 
 @pytest.mark.slow

@@ -8,7 +8,7 @@ NODES = {"workers": 3}
 
 def test_recovery() -> None:
     """Every workload gets its pods back after a rollout, a drain, a crash or a lost node."""
-    check(system_from(manifests="k8s/", events="all", settings=NODES, beside=__file__))
+    check(system_from(manifests="k8s/", settings=NODES, beside=__file__))
 
 
 @about("StatefulSet/queue")
@@ -26,4 +26,4 @@ def test_quorum() -> None:
 
 def test_several_events() -> None:
     """No random run with up to four events keeps a workload from recovering."""
-    explore(system_from(manifests="k8s/", events="all", settings=NODES, beside=__file__), seed=1)
+    explore(system_from(manifests="k8s/", settings=NODES, beside=__file__), seed=1)
