@@ -40,9 +40,10 @@ def refuse_missing_machines(system: System[Any]) -> None:
     if not (roots and system.initial):
         return
     c = system.extend(system.initial[0] if isinstance(system.initial, list | tuple) else system.initial)
-    for name, hint in own_fields(type(c)).items():
+    cls: Any = type(c)
+    for name, hint in own_fields(cls).items():
         if NodeId in types_in(hint):
-            _refuse(set(_texts_in(getattr(c, name))), c.machines, f"the first value of {type(c).__name__}.{name}", "")
+            _refuse(set(_texts_in(getattr(c, name))), c.machines, f"the first value of {cls.__name__}.{name}", "")
     taken = {*_ids_of_objects(c), *(me for each in processes if each.each is not NodeId for me in each.ids or ())}
     for root in roots:
         for function, texts in _texts_of(root).items():

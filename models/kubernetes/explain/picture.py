@@ -134,7 +134,8 @@ def _custom_objects(c: Cluster) -> Iterator[PictureItem]:
 
 def _own_fields(c: Cluster) -> Iterator[PictureItem]:
     """The fields of the user's subclass."""
-    return (PictureItem(name=name, really=_text(getattr(c, name))) for name in own_fields(type(c)))
+    cls: Any = type(c)
+    return (PictureItem(name=name, really=_text(getattr(c, name))) for name in own_fields(cls))
 
 
 def _text(value: Any) -> str:
