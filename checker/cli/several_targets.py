@@ -82,9 +82,8 @@ def _delivered(options: argparse.Namespace, search: Callable[[argparse.Namespace
     except Exception as error:  # noqa: BLE001  (users see any error in one line)
         text, code = message_and_code(error)
         complain(text, code, place_of(error))
-        report = _without_answer(
-            name_of(options), "it could not be searched; see the log"
-        )  # an error may quote anything
+        why = "it could not be searched; see the log"  # an error may quote anything
+        report = _without_answer(name_of(options), why)
         is_written(lambda: write_for_github(report))
         return report, code
     return report, deliver(report, options)

@@ -57,9 +57,8 @@ def system_from(
             folder of a chart gets its default values.
         group: the only objects of the manifests to use, such as `["Deployment/web", "Service/web"]`.
         namespace, nodes, cluster, needs: as in a check file; see docs/reference/configuration.md.
-        events: `"all"`, or some such as `["rollout"]`, from which everything must recover; for `check` and `explore`.
-            Default: all, unless you name faults, actions, components or other properties. Beside other `properties`,
-            also name "recovery".
+        events: `"all"`, or some such as `["rollout"]`, from which `check` and `explore` demand recovery. Default: all,
+            unless you name faults, actions, own code or other `properties`. Beside those, also name "recovery".
         faults: the budget of each fault: `{"crash-node": 1}`, or `{"crash-node": {"budget": 1, "heals": False}}`.
             Without events, `crash-container` and `stop-control-plane` also happen once each, unless you give them 0.
         actions: the things that the user may do: `[{"scale": "deployment/web", "replicas": [2, 3]}]`.

@@ -26,6 +26,7 @@ from clusterproof.testing import (
     system_from,
 )
 
+pytest_plugins = ["pytester"]
 pytestmark = pytest.mark.usefixtures("in_empty_folder")
 
 HANGS, MENDED = (as_text(app(replicas=2), quota({"pods": pods})) for pods in (2, 3))
@@ -89,7 +90,10 @@ def write(manifests):
 @pytest.mark.parametrize("door", [*DOORS, "pytest"])
 def test_every_door_gives_the_same_three_answers(door, pytester):
     """A rollout that hangs fails, its fix passes, and so does a single pod."""
-    in_pytest = lambda: pytester.runpytest_inprocess("-p", "clusterproof", "checks").ret == 0  # noqa: E731
+
+    def in_pytest():
+        return pytester.runpytest_inprocess("checks").ret == 0
+
     answers = []
     for manifests in (HANGS, MENDED, SINGLE):
         write(manifests)
@@ -174,7 +178,7 @@ def test_a_result_has_the_mistakes_of_the_manifests():
 @pytest.mark.slow
 @pytest.mark.parametrize(("sizes", "code", "named"), [("1..4", 1, 3), ("1..2", 0, 2)])
 def test_ranges_get_the_events_too(sizes, code, named):
-    """The quota has room for a surge pod beside two replicas. The report names the smallest size that fails."""
+    """The quota has room for a surge pod beside two replicas, and the report names the smallest size that fails."""
     write(MENDED)
 
     ran = run_command("explore", "web.yaml", f"--set=deployment/web.replicas={sizes}", *RANDOM)
