@@ -45,7 +45,9 @@ SUFFIX, WALKED, DISTINCT, RECURRED, SUSPECT = range(22, 27)
 WRITTEN, CHOICES = range(27, 29)
 # The cells: the states in them, the states at the last regrouping, and the used part of `Cells.members`.
 GROUPED, REGROUPED_AT, MEMBERS_USED = range(29, 32)
-PLACES = 32
+# As in `Aim` of `walks/strikes.py`. Python sets the rate for each walk, and 0 means that it is not aimed.
+STRIKE_RATE, FOLLOWS_WRITE, HAS_STRUCK = range(32, 35)
+PLACES = 35
 
 FIRST_PIECE, WHOLE_PIECE, LANE, TAKEN, TAKEN_AT, TRUTH, TAIL = range(7)
 """The columns of `Functions.facts`: the first piece; the piece for the whole function; the lane; the number of times
@@ -59,7 +61,10 @@ ALLOWED, DISTURBANCES, FAIR, URGENT, URGENT_FIRST, LAST, NO_FAULTS = range(7)
 CONSTRAINTS, OF_STATES, OF_STEPS, OF_ENDINGS, LASTING = range(7, 12)
 """The sets of properties. Of the liveness properties, OF_ENDINGS, those in LASTING must finally hold in every state."""
 
-SETS = 12
+CALM, OWN_FAULTS, WRITERS = range(12, 15)
+"""The sets of instances for aimed walks. CALM replaces ALLOWED after a strike."""
+
+SETS = 15
 
 PARENT, INSTANCE, END, CELL = range(VALUE, VALUE + 4)
 """The columns of `Log.states`: the previous state, the instance that led here, the end of its rows in `Log.changes`,
@@ -108,6 +113,8 @@ class Order(NamedTuple):
     ranks: NDArray[np.float64]
     """The rank of each instance in `heap`. The lowest is tried first."""
     heap: NDArray[np.int32]
+    is_shared: NDArray[np.uint8]
+    """For each slot, whether it is one of `Strikes.shared_slots`."""
 
 
 class Log(NamedTuple):

@@ -51,7 +51,13 @@ def new_walk(context: WalkContext, pieces: Sequence[tuple[int, int]], registers:
             step=np.zeros((width, 3), np.int32),
         ),
         functions=functions,
-        order=Order(np.ones(count), np.zeros(len(lanes), np.int64), np.zeros(count), np.zeros(count, np.int32)),
+        order=Order(
+            weights=np.ones(count),
+            demoted=np.zeros(len(lanes), np.int64),
+            ranks=np.zeros(count),
+            heap=np.zeros(count, np.int32),
+            is_shared=np.array([slot in context.strikes.shared_slots for slot in range(width)], np.uint8),
+        ),
         starts=np.frombuffer(starts, "<i4").astype(np.int32).reshape(len(context.starts), width),
         state_slots=width - sum(slot.role in ("budget", "deadline") for slot in context.compiled.schema.slots),
         visited=_new_log(width),
@@ -81,7 +87,7 @@ def _functions(context: WalkContext, pieces: Sequence[tuple[int, int]]) -> Funct
 
 
 def _sets(context: WalkContext) -> dict[int, Iterable[int]]:
-    """The members of all sets of functions but ALLOWED, which depends on the configuration."""
+    """The members of all sets of functions but ALLOWED and CALM, which depend on the configuration."""
     instances, first = context.instances, len(context.instances)
     kinds = {
         number: each.prop.kind
@@ -96,6 +102,8 @@ def _sets(context: WalkContext) -> dict[int, Iterable[int]]:
         arrays.URGENT_FIRST: [number for number in context.urgent if not instances[number].last],
         arrays.LAST: [each.number for each in instances if each.last],
         arrays.NO_FAULTS: [each.number for each in instances if not each.fault],
+        arrays.OWN_FAULTS: context.strikes.faults,
+        arrays.WRITERS: context.strikes.writers,
         arrays.CONSTRAINTS: range(first + len(context.property_instances), first + len(properties_of(context))),
         arrays.OF_STATES: [number for number, kind in kinds.items() if kind in ("always", "reachable")] + watched,
         arrays.OF_STEPS: [number for number, kind in kinds.items() if kind == "step"],

@@ -12,9 +12,11 @@ from clusterproof.checker.search.native_walks.arrays import (
     DONE,
     ENTRY,
     FINGERPRINT,
+    FOLLOWS_WRITE,
     FOUND,
     GO_ON,
     GROW,
+    HAS_STRUCK,
     HASH,
     LASTING,
     LENGTH,
@@ -49,7 +51,7 @@ from clusterproof.checker.search.native_walks.arrays import (
 )
 from clusterproof.checker.search.native_walks.following import ACTOR, judge_stale, undo
 from clusterproof.checker.search.native_walks.history import append, bytes_of, has_space, restart_state, restore
-from clusterproof.checker.search.native_walks.picking import OF_RESTART, change_priority, find_way_out, pick
+from clusterproof.checker.search.native_walks.picking import OF_RESTART, change_priority, find_way_out, note_step, pick
 from clusterproof.checker.search.native_walks.tables import KEY, VALUE, add, clear, find, is_full, mixed, size_of
 from clusterproof.checker.search.native_walks.watching import assign, has, next_in_both
 
@@ -111,6 +113,7 @@ def _begin(walk: Walk) -> int:
     clear(walk.trail.states)
     at[STATE], at[FINGERPRINT] = state, walk.visited.states[state, KEY] if state else 0
     at[STEP], at[SUFFIX], at[SUSPECT], at[BEGAN], at[NO_DEADLOCK_AT] = 0, 0, 0, 0, -1
+    at[FOLLOWS_WRITE], at[HAS_STRUCK] = 0, 0
     at[PHASE] = MOVE
     return GO_ON
 
@@ -179,6 +182,7 @@ def _judge_step(trees: PieceTrees, walk: Walk) -> int:
     if request != GO_ON:
         return request
     change_priority(walk)
+    note_step(walk)
     walk.functions.facts[at[TAKER], TAKEN] += 1
     at[STEP] += 1
     if not at[MOVES]:

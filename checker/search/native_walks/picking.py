@@ -12,24 +12,31 @@ from clusterproof.checker.search.engines.learned.loops.kernel_pieces import Piec
 from clusterproof.checker.search.engines.learned.machine_code.machine_code import subroutine
 from clusterproof.checker.search.native_walks.arrays import (
     ALLOWED,
+    CALM,
+    CHANGED,
     DISTURBANCE_RATE,
     DISTURBANCES,
     FAIR,
+    FOLLOWS_WRITE,
     GO_ON,
+    HAS_STRUCK,
     LANE,
     LAST,
     LENGTH,
     NO_FAULTS,
+    OWN_FAULTS,
     PRIORITY_CHANGES,
     SEED,
     STEP,
     STRATEGY,
+    STRIKE_RATE,
     SUFFIX,
     TAKEN,
     TAKEN_AT,
     TAKER,
     URGENT,
     URGENT_FIRST,
+    WRITERS,
     Order,
     Walk,
 )
@@ -60,7 +67,7 @@ def pick(trees: PieceTrees, walk: Walk) -> int:
     """Find the next step, of the walk or of its suffix. Returns FOUND, GO_ON if there is none, or a request."""
     at, functions, order = walk.at, walk.functions, walk.order
     seed = mixed(at[SEED], OF_STEPS + at[STEP])
-    kind, size = FAIR if at[SUFFIX] else ALLOWED, 0
+    kind, size = FAIR if at[SUFFIX] else CALM if at[HAS_STRUCK] else ALLOWED, 0
     instance = next_stale(functions, kind, 0)
     while instance >= 0:
         order.ranks[instance] = _fair_rank(walk, instance) if at[SUFFIX] else _random_rank(walk, instance, seed)
@@ -98,6 +105,18 @@ def change_priority(walk: Walk) -> None:
 
 
 @subroutine
+def note_step(walk: Walk) -> None:
+    """In an aimed walk, record whether the next step is a strike or a write."""
+    at, sets = walk.at, walk.functions.sets
+    if at[FOLLOWS_WRITE] and has(sets[OWN_FAULTS], at[TAKER]):
+        at[HAS_STRUCK] = 1
+    at[FOLLOWS_WRITE] = 0
+    if at[STRIKE_RATE] and has(sets[WRITERS], at[TAKER]):
+        for change in range(at[CHANGED]):
+            at[FOLLOWS_WRITE] |= walk.order.is_shared[walk.registers.step[change, 0]]
+
+
+@subroutine
 def _try(trees: PieceTrees, walk: Walk, instance: int, wanted: int, seed: int) -> int:
     """Find a wanted outcome of an instance, unless it has to wait for an urgent one."""
     functions = walk.functions
@@ -122,12 +141,15 @@ def _fair_rank(walk: Walk, instance: int) -> float:
 
 @subroutine
 def _random_rank(walk: Walk, instance: int, seed: int) -> float:
-    """The whole part orders disturbances and lanes. The fraction lets each come first in proportion to its weight."""
+    """The whole part orders strikes, disturbances and lanes. The fraction lets each come first by its weight."""
     at, facts = walk.at, walk.functions.facts
     delay = _exponential(mixed(seed, 2 * instance + 1)) / walk.order.weights[instance]
     if at[STRATEGY] == RARE:
         delay *= 1 + facts[instance, TAKEN]
-    if has(walk.functions.sets[DISTURBANCES], instance):
+    may_strike = at[FOLLOWS_WRITE] != 0 and has(walk.functions.sets[OWN_FAULTS], instance)
+    if may_strike and mixed(mixed(seed, 0), 0) < at[STRIKE_RATE]:
+        level = -2
+    elif has(walk.functions.sets[DISTURBANCES], instance):
         level = -1 if mixed(seed, 0) < at[DISTURBANCE_RATE] else PRIORITIES + at[STEP] + 1
     elif at[STRATEGY] != PRIORITY:
         level = 0

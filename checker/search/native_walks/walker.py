@@ -73,6 +73,7 @@ class NativeWalks:
     _trees: PieceTrees = field(init=False)
     """The trees to which `_go_on` is bound."""
     _config: SwarmConfig | None = field(init=False, default=None)
+    _weights: Weights = field(init=False)
     _open_endings: list[PropertyStatus] = field(init=False, factory=list)
     """The liveness properties that are neither violated nor in error."""
     _unfair: set[int] = field(init=False)
@@ -116,6 +117,8 @@ class NativeWalks:
             min(length, MAX_STEPS),
             BEGIN,
         )
+        rate = self.context.strikes.drawn_rate(rng)
+        at[arrays.STRIKE_RATE] = int(rate and self._weights.scaled(rate, self.context.strikes.faults) * RANDOM_LIMIT)
         at[arrays.SUFFIX_LENGTH] = min(suffix_length, MAX_STEPS) if self._open_endings else 0
         self._found, self._marks = [], []
         try:
@@ -129,9 +132,10 @@ class NativeWalks:
 
     def _configure(self, config: SwarmConfig) -> None:
         weights, at = Weights(config, self.context.instances), self._at
-        self._config = config
+        self._config, self._weights = config, weights
         self.walk.order.weights[:] = weights.of
         fill(self.walk.functions.sets[arrays.ALLOWED], weights.ordinary | weights.disturbances)
+        fill(self.walk.functions.sets[arrays.CALM], weights.calm)
         at[arrays.STRATEGY], at[arrays.PRIORITY_CHANGES] = STRATEGIES.index(config.strategy), config.changes
         at[arrays.DISTURBANCE_RATE] = int(weights.disturbance_rate * RANDOM_LIMIT)
 

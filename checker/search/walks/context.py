@@ -19,6 +19,7 @@ from clusterproof.checker.search.walks.cells import Cells
 from clusterproof.checker.search.walks.enabled import Disabled, Enabled, Possible
 from clusterproof.checker.search.walks.monitor import PropertyStatus, Violation, WalkMonitor
 from clusterproof.checker.search.walks.schedule import Schedule
+from clusterproof.checker.search.walks.strikes import Strikes
 from clusterproof.checker.search.walks.visited import VisitedStates
 from clusterproof.data_classes import define
 from clusterproof.fairness import Fairness
@@ -77,6 +78,7 @@ class WalkContext:
     """The timeless loops in which waits have shown no counterexample. Many walks end in the same ones."""
     tries: Tries = field(init=False)
     slow_steps: SlowSteps = field(init=False)
+    strikes: Strikes = field(init=False)
     timed: bool = field(init=False)
     promises: dict[int, Fairness] = field(init=False)
     urgent: frozenset[int] = field(init=False)
@@ -99,7 +101,7 @@ class WalkContext:
         self.starts = compiled.initial_rows()
         self.instances = (*compiled.instances, compiled.clock)
         self.timed, self.promises = has_clock(compiled), fairness_of(compiled)
-        self.slow_steps = SlowSteps(compiled)
+        self.slow_steps, self.strikes = SlowSteps(compiled), Strikes.of(compiled)
         self.urgent = frozenset(i.number for i in compiled.instances if i.urgent or i.deadline_slot >= 0)
         self.promised = frozenset(i.number for i in compiled.instances if compiled.is_fair(i) and not i.fault)
         self.budgets = frozenset(i.budget_slot for i in compiled.instances if i.budget_slot >= 0)

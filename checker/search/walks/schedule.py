@@ -19,6 +19,7 @@ from statistics import fmean
 
 from attrs import field
 
+from clusterproof.checker.search.walks.strikes import Aim
 from clusterproof.checker.search.walks.swarm import SwarmConfig
 from clusterproof.data_classes import define
 from clusterproof.runtime.instances import Instance
@@ -37,25 +38,28 @@ class Weights:
     """The allowed instances that are no disturbances."""
     disturbances: frozenset[int] = field(init=False)
     """The allowed faults and user actions: see `is_disturbance`."""
+    calm: frozenset[int] = field(init=False)
+    """The allowed instances after a strike: see `strikes.py`."""
     disturbance_rate: float = field(init=False)
-    """The configured rate, with its odds scaled by the mean declared weight of the disturbances over that of the
-    others.
-    """
+    """The configured rate, scaled as in `scaled`."""
 
     def __attrs_post_init__(self) -> None:
         config, instances = self.config, self.instances
         names = [f"{instance.component}.{instance.name}" for instance in instances]
-        declared = [1 if instance.action is None else instance.action.weight for instance in instances]
-        self.of = [weight * config.weights.get(name, 1) for name, weight in zip(names, declared, strict=True)]
+        self.of = [_declared(each) * config.weights.get(name, 1) for name, each in zip(names, instances, strict=True)]
         self.are_equal = len(set(self.of)) == 1
         allowed = frozenset(number for number, name in enumerate(names) if name not in config.off)
         self.disturbances = frozenset(number for number in allowed if is_disturbance(instances[number]))
         self.ordinary = allowed - self.disturbances
-        of_disturbances, of_others = (
-            fmean([declared[n] for n in some] or [1]) for some in (self.disturbances, self.ordinary)
+        self.calm = allowed - {n for n in self.disturbances if instances[n].fault or instances[n].budget_slot >= 0}
+        self.disturbance_rate = self.scaled(config.disturbance_rate, self.disturbances)
+
+    def scaled(self, rate: float, some: AbstractSet[int]) -> float:
+        """A rate for some instances, with its odds scaled by their mean declared weight over that of ordinary ones."""
+        of_some, of_others = (
+            fmean([_declared(self.instances[n]) for n in each] or [1]) for each in (some, self.ordinary)
         )
-        rate = config.disturbance_rate
-        self.disturbance_rate = rate * of_disturbances / (rate * of_disturbances + (1 - rate) * of_others)
+        return rate * of_some / (rate * of_some + (1 - rate) * of_others)
 
 
 @define(eq=False)
@@ -68,6 +72,8 @@ class Schedule:
     length: int
     """The maximum number of steps."""
     rng: random.Random
+    aim: Aim | None = None
+    """None unless the walk is aimed."""
     _priorities: dict[str, float] = field(init=False, factory=dict)
     _changes: set[int] = field(init=False, factory=set)
     """The steps at which a priority changes."""
@@ -79,7 +85,12 @@ class Schedule:
 
     def order(self, candidates: AbstractSet[int]) -> Iterator[int]:
         """The allowed candidates, in the order in which to try them."""
-        weights = self.weights
+        weights, aim = self.weights, self.aim
+        if aim is not None and aim.has_struck:
+            candidates = candidates & weights.calm
+        elif aim is not None and aim.follows_write and self.rng.random() < aim.rate:
+            yield from self._shuffled(candidates & weights.disturbances & aim.strikes.faults)
+            candidates = candidates - aim.strikes.faults
         disturbs = self.rng.random() < weights.disturbance_rate
         if disturbs:
             yield from self._shuffled(candidates & weights.disturbances)
@@ -115,6 +126,10 @@ class Schedule:
             before, priorities[lane] = priorities[lane], max(priorities.values()) + 1  # a small number goes first
             yield number
             priorities[lane] = before  # it could not act
+
+
+def _declared(instance: Instance) -> float:
+    return 1 if instance.action is None else instance.action.weight
 
 
 def is_disturbance(instance: Instance) -> bool:

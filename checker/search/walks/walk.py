@@ -12,6 +12,7 @@ from clusterproof.checker.search.shared.breadth_first import Path, StepName
 from clusterproof.checker.search.walks.context import WalkContext
 from clusterproof.checker.search.walks.monitor import Violation
 from clusterproof.checker.search.walks.schedule import Schedule, Weights
+from clusterproof.checker.search.walks.strikes import Aim
 from clusterproof.checker.search.walks.swarm import SwarmConfig
 from clusterproof.data_classes import define
 from clusterproof.errors import ImpureError, UserCodeError
@@ -68,7 +69,10 @@ class Walker:
             return walk
         if self._weights is None or self._weights.config is not config:
             self._weights = Weights(config, context.instances)
-        schedule = Schedule(self._weights, context.taken, length, rng)
+        strikes = context.strikes
+        rate = strikes.drawn_rate(rng)
+        aim = Aim(strikes, self._weights.scaled(rate, strikes.faults)) if rate else None
+        schedule = Schedule(self._weights, context.taken, length, rng, aim)
         try:
             self._take_steps(walk, schedule)
         except (UserCodeError, ImpureError) as error:
@@ -109,6 +113,8 @@ class Walker:
                 monitor.note_change(changed)
                 if self._is_new(number, step):
                     walk.note(monitor.check_step(row, step, changed), step)
+            if schedule.aim is not None:
+                schedule.aim.note_step(step.instance.number, changed)
             walk.marks += step.marks
             taken[step.instance.number] += 1
             context.steps += 1
