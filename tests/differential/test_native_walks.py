@@ -17,6 +17,7 @@ from planted.systems import outage_with_lost_node
 from support.harness.effort import scaled
 from support.strategies.table_systems import Table, system_of
 from support.systems.small import Number, all_is_done, at_most_one_thing, box, lease, nobody_notices, shop, two_claims
+from support.systems.strikes import copier
 
 from clusterproof import Claims, Component, System, always, choose, claim, require, state
 from clusterproof.checker.explore import explore_system, scopes, workers
@@ -28,7 +29,7 @@ from clusterproof.checker.search.native_walks.arrays import SUFFIX
 from clusterproof.checker.search.native_walks.tables import size_of
 from clusterproof.checker.search.native_walks.walker import NativeWalks
 from clusterproof.checker.search.walks.summaries import PythonWalks, Summary, Walks
-from clusterproof.checker.search.walks.swarm import SwarmConfig
+from clusterproof.checker.search.walks.swarm import STRATEGIES, Strategy, SwarmConfig
 from clusterproof.models import mini_cluster
 
 FROM_START = SwarmConfig(restart_rate=0.0, disturbance_rate=0.3)
@@ -186,6 +187,22 @@ def test_both_walkers_have_the_same_schedules(config: SwarmConfig) -> None:
 
     assert native == pytest.approx(python, abs=0.04)
     assert native[-1] == pytest.approx(python[-1], rel=0.15)
+
+
+@pytest.mark.parametrize("strategy", STRATEGIES)
+def test_both_walkers_have_the_same_strikes(strategy: Strategy) -> None:
+    """A crash follows each label about as often as in Python, and so often does another event follow it."""
+
+    def shares(walks: Walks) -> list[float]:
+        config, instances = SwarmConfig(strategy=strategy, restart_rate=0.0), walks.context.instances
+        runs = [" ".join(instances[n].name for n in walk.taken) for walk in taken(walks, [config], 1000, 12)]
+        crashes = [run.partition(" crash") for run in runs if " crash" in run]
+        counts = [sum(before.endswith(name) for before, _, _ in crashes) for name in ("read", "first", "second")]
+        return [each / len(runs) for each in (*counts, sum("refresh" in after for _, _, after in crashes))]
+
+    native, python = shares(NativeWalks(context_of(copier()))), shares(PythonWalks(context_of(copier())))
+
+    assert native == pytest.approx(python, abs=0.05)
 
 
 # ---------------------------------------------------------------- a seed

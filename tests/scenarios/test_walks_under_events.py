@@ -14,6 +14,7 @@ from support.kubernetes.builder import apart, node, service, thing, workload
 from clusterproof import (
     Bounds,
     Claims,
+    Component,
     SpecError,
     always,
     choose,
@@ -36,6 +37,7 @@ from clusterproof.checker.testing.building import source_of
 from clusterproof.checker.testing.in_tests import check_source, explore_source
 from clusterproof.testing import (
     Cluster,
+    PodId,
     PropertyFailed,
     SpecWarning,
     WorkloadState,
@@ -133,6 +135,42 @@ def test_a_finding_has_its_events_and_can_be_pinned(tmp_path):
     with pytest.raises(AssertionError):
         assert_fixed(flawed, file)
     assert_fixed(mended, file)
+
+
+def crashing_healer(*, tidies_up: bool) -> Any:
+    """Return a cluster whose process cordons the only worker while it replaces a restarted pod, and may crash."""
+    host = Component("host")
+
+    @process(fair=weak)
+    async def healer(c: Cluster) -> None:
+        await label("start")
+        if tidies_up:
+            c.nodes["worker-1"].unschedulable = False
+        while True:
+            await label("cordon")
+            sick: PodId = choose(pods_of(c, WEB))
+            require(c.pods[sick].restarts > 0 and not c.pods[sick].deleting)
+            c.nodes["worker-1"].unschedulable = True
+            await label("delete")
+            delete_pod(c, sick)
+            await label("uncordon")
+            c.nodes["worker-1"].unschedulable = False
+
+    @host.fault
+    def crash(c: Cluster) -> None:
+        healer.restart(c)
+
+    return web(healer, host, events="all")
+
+
+@pytest.mark.usefixtures("without_mixes")
+def test_a_crash_between_two_writes_is_found():
+    """Few walks find it with each of several seeds, although most later events would hide the cordon."""
+    for seed in range(1, 5):
+        with pytest.raises(PropertyFailed, match=f"REFUTED {CONVERGE}"):
+            explore(crashing_healer(tidies_up=False), examples=30, bounds=NO_HURRY, seed=seed, database=None)
+
+    assert not explored(crashing_healer(tidies_up=True), examples=30).traces
 
 
 def test_the_walks_of_a_mended_process_are_counted():
