@@ -1,0 +1,78 @@
+"""Mistakes in the fields that a test adds to a cluster."""
+
+from __future__ import annotations
+
+from collections.abc import Callable
+from typing import Any, NewType
+
+import pytest
+from support.kubernetes.builder import workload
+
+from clusterproof import Component, HeldSerial, Map, SpecError, label, process, state
+from clusterproof.testing import Cluster, NodeId, PodId, UsageError, api_answers, check, system_from
+
+pytestmark = pytest.mark.slow
+
+QUIET = {"crash-container": 0, "stop-control-plane": 0}
+
+
+@state
+class Mine(Cluster):
+    lock: NodeId | None = None
+
+
+def release(c: Mine) -> None:
+    c.lock = None
+
+
+def cluster(*functions: Callable[..., Any]) -> Any:
+    own = Component("own")
+    for each in functions:
+        own.action(each)
+    return system_from(manifests=[workload(replicas=1)], faults=QUIET, components=[own])
+
+
+Victim = NewType("Victim", PodId)
+
+
+@pytest.mark.parametrize(
+    ("name", "hint", "members", "message"),
+    [
+        ("leases", bool, {"leases": False}, "Wrong.leases: the model keeps this name"),
+        ("internal_lock", bool, {"internal_lock": False}, "the model keeps this name"),
+        ("ages", Map[PodId, int], {}, "would inherit the entry"),
+        ("peers", Map[NodeId, NodeId], {}, "entries of Wrong.peers have no first value"),
+        ("pods_seen", tuple, {"pods_seen": ()}, "without reserving it"),
+        ("count", int, {}, "has no first value"),
+        ("pod", str, {"pod": ""}, "without reserving it"),
+        ("pod", Victim | None, {"pod": None}, "without reserving it"),
+        ("version", HeldSerial, {"version": None}, "no serial numbers"),
+        ("other", bool, {"other": False}, "Mine and Wrong both add fields"),
+    ],
+)
+def test_wrong_fields_are_refused(name, hint, members, message):
+    """Each mistake gets its own message."""
+
+    def act(c):
+        pass
+
+    act.__annotations__ = {"c": state(type("Wrong", (Cluster,), {"__annotations__": {name: hint}, **members}))}
+    with pytest.raises((SpecError, UsageError), match=message):
+        cluster(act, *([release] if name == "other" else []))
+
+
+def test_a_process_whose_ids_are_no_nodes_is_told_how_to_ask_the_api_server():
+    """`runs_when` passes its id, which `api_answers` takes for a node."""
+
+    @process(ids=["a", "b"], runs_when=api_answers)
+    async def replica(c: Cluster, me: str) -> None:
+        await label("lead")
+
+    with pytest.raises((SpecError, UsageError), match="runs_when=lambda c: api_answers"):
+        check(system_from(manifests=[workload(replicas=1)], faults=QUIET, components=[replica]))
+
+
+def test_a_method_with_the_name_of_a_field_is_refused():
+    """It would be dropped, and the user's code would read the model's field instead."""
+    with pytest.raises(SpecError, match=r"Wrong\.memory: a base class has a field of this name"):
+        state(type("Wrong", (Cluster,), {"memory": property(bool)}))
