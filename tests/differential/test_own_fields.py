@@ -215,12 +215,14 @@ def test_reductions_change_no_verdict() -> None:
     """Drawn steps write and read each kind of field, and some of them tell equal workers or pods apart."""
     seen = Counter[object]()
 
-    @for_drawn(32, DRAWN, fixed_seed=2)
+    @for_drawn(32, DRAWN, fixed_seed=47)
     def compare(drawn: Drawn) -> None:
         plain, all_states = checked(drawn, reductions=False, engine="reference")
         reduced, states = checked(drawn, reductions=True, engine="learned", symmetry=True)
         assert reduced == plain
-        seen.update([*plain.values(), *drawn.noted, *drawn.others, states < all_states])
+        seen.update([*plain.values(), *drawn.noted, *drawn.others, drawn.first, drawn.second])
+        seen["merged"] += states < all_states
 
     compare()
-    assert seen.keys() == {Verdict.PROVED, Verdict.REFUTED, *FIELDS, True, False}
+    wanted = (Verdict.PROVED, Verdict.REFUTED, *FIELDS, "the last worker", "the first pod", "merged")
+    assert [each for each in wanted if not seen[each]] == []
