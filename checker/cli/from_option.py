@@ -14,6 +14,7 @@ from typing import Any
 from attrs import evolve
 
 from clusterproof.checker.answering.resolving import expanded
+from clusterproof.checker.cli.shared_options import about_one_environment
 from clusterproof.checker.k8s.drill.change.environments import ReviewPlan, planned_review
 from clusterproof.checker.k8s.drill.change.ledger import trees_of
 from clusterproof.checker.k8s.drill.change.reading import Versions, with_rendering
@@ -26,15 +27,12 @@ from clusterproof.checker.request.programs import KUSTOMIZE, STANDARD_INPUT
 from clusterproof.checker.request.request import Request
 from clusterproof.checker.stages import stage
 from clusterproof.paths import relative_path
-from clusterproof.wording import dashed
 
 CLUSTER = "live"
 
 
 Requested = Callable[[argparse.Namespace], Request]
 """Gives the request for some options, before it is expanded."""
-
-_ABOUT_ONE_ENVIRONMENT = ("environment", "nodes", "cluster", "values", "run_commands")
 
 
 def planned_comparison(
@@ -54,10 +52,16 @@ def planned_comparison(
             return request, None
         base = Versions(name=options.earlier, new=new, old=None, directory=Path.cwd())
         with with_old_version(base, options, request, sharing) as versions:
-            limit = next((f"--{dashed(name)}" for name in _ABOUT_ONE_ENVIRONMENT if getattr(options, name)), "")
-            if not (versions.may_fail or Path(options.earlier).is_dir()) or options.earlier == CLUSTER:
-                limit = limit or f"--from {options.earlier}"
-            return request, planned_review(versions, request, limit=limit, is_strict=options.strict)
+            limit = limit_of_review(options, versions) or ("--run-commands" if options.run_commands else "")
+            plan = planned_review(versions, request, limit=limit, is_strict=options.strict)
+            plan.refuse_if_empty()
+            return request, plan
+
+
+def limit_of_review(options: argparse.Namespace, versions: Versions) -> str:
+    """The option because of which only one environment is compared; empty if there is none."""
+    has_environments = (versions.may_fail or Path(options.earlier).is_dir()) and options.earlier != CLUSTER
+    return about_one_environment(options) or ("" if has_environments else f"--from {options.earlier}")
 
 
 def _for_new_version(options: argparse.Namespace) -> argparse.Namespace:

@@ -43,3 +43,9 @@ def add_finding_options(parser: argparse._ActionsContainer, examples: str, *, ha
     for name, kind in REPORT_FILES.items():
         if has_from or not kind.needs_earlier:
             parser.add_argument(f"--{name}", metavar="FILE|-", help=kind.help)
+
+
+def about_one_environment(options: argparse.Namespace) -> str:
+    """The first given option that describes a single cluster; empty if there is none."""
+    names = ("environment", "nodes", "cluster", "values", "live", "drain")
+    return next((f"--{name}" for name in names if getattr(options, name)), "")

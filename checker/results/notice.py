@@ -14,3 +14,4 @@ class Notice:
     """Its words on the first screen; None if nobody can act on it, so that only -v has it."""
     is_unchecked: bool = False
     """Whether the short form follows "Not checked:", and not "Assumed:"."""
+    names_other_environments: bool = False

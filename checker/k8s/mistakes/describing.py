@@ -34,7 +34,7 @@ class Describer:
             code=rule.name,
             consequence=consequence,
             objects=(*map(str, note.objects), *port),
-            workloads=tuple(dict.fromkeys(self._workloads(note))),
+            workloads=self.workloads(note),
             title=rule.title,
             text=filled(rule.says, [note]),
             fix=filled(rule.fix, [note]),
@@ -44,8 +44,11 @@ class Describer:
             is_guess=note.is_guess,
         )
 
-    def _workloads(self, note: Note) -> Iterator[str]:
+    def workloads(self, note: Note) -> tuple[str, ...]:
         """The workloads that a note names. Without any, those that its objects lead to, or that need them."""
+        return tuple(dict.fromkeys(self._workloads(note)))
+
+    def _workloads(self, note: Note) -> Iterator[str]:
         if named := [each for each in note.objects if each in self._owners]:
             yield from map(str, named)
             return

@@ -72,6 +72,10 @@ class Accepted:
         """Whether this entry has one of the codes of a finding, and means its object."""
         return self.name in ACCEPTABLE and self.name in answer.codes and (not self.about or self._is_about(answer))
 
+    def is_about_one_of(self, objects: Collection[str]) -> bool:
+        """Whether it names one of some objects, or is for all."""
+        return not self.about or self.about in _names(objects)
+
     def is_valid(self, today: date) -> bool:
         """Whether it has not expired."""
         return self.until is None or self.until >= today
@@ -208,6 +212,17 @@ def with_accepted(answers: Iterable[Answer], accepted: Sequence[Accepted]) -> It
             yield evolve(answer, note=f"accepted only for check; for a drill, write for example {example}")
         else:
             yield answer
+
+
+def expired(accepted: Iterable[Accepted]) -> list[Accepted]:
+    """The entries whose date has passed."""
+    today = date.today()  # noqa: DTZ011  (the user's local date)
+    return [each for each in accepted if not each.is_valid(today)]
+
+
+def was_accepted(answer: Answer, accepted: Iterable[Accepted]) -> bool:
+    """Whether a finding has lost its acceptance. It then fails `--from`, however old it is."""
+    return answer.state == "finding" and any(e.covers(answer) or e.names_a_cause_of(answer) for e in expired(accepted))
 
 
 def _with_codes_accepted(finding: Answer, accepted: Sequence[Accepted]) -> Answer:

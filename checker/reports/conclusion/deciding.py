@@ -55,7 +55,7 @@ class Conclusion:
     @property
     def grade(self) -> Literal["good", "waiting", "bad"]:
         """The colour of its page."""
-        if self.reason in (Reason.ERROR, Reason.REFUTED, Reason.MISTAKE, Reason.REFUSED):
+        if self.reason in (Reason.ERROR, Reason.REFUTED, Reason.MISTAKE, Reason.HARMFUL_CHANGE, Reason.REFUSED):
             return "bad"
         return "good" if self.reason in (Reason.PROVED, Reason.NONE_FOUND, Reason.UNCHANGED) else "waiting"
 

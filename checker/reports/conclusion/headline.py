@@ -22,13 +22,14 @@ _IN_A_TALLY = {LIMITED: "PROVED with a caveat", NONE_FOUND: "without a counterex
 
 def first_line(outcome: ReportData, diagnostics: Sequence[Diagnostic]) -> str:
     """The result, the number of workloads, the environment, the events, and how much was not read."""
-    workloads = _workloads(outcome)
+    broken = {name for each in outcome.breakage.breaks if each.fails for name in each.workloads}
+    workloads = _workloads(outcome) | broken
     text = counted(len(workloads), "affected workload" if outcome.since else "workload")
     text += f" in {outcome.environment}" if outcome.environment else ""
     word, is_open = outcome.conclusion.word, outcome.conclusion.reason is Reason.UNDETERMINED
     named = {e.about for e in outcome.answers if e.after and e.fails and (is_open or e.state == "finding")}
     named.update(name for each in outcome.judgement.mistakes if each.fails for name in each.mistake.workloads)
-    if failing := workloads & named:
+    if failing := workloads & (named | broken):
         verb, has = ("is", "has") if len(failing) == 1 else ("are", "have")
         state = f"{verb} UNDETERMINED" if is_open else f"{has} an error"
         text = f"{len(failing):,} of {text} {state}"

@@ -11,6 +11,7 @@ class Reason(Enum):
     ERROR = 4, "something is an ERROR"
     REFUTED = 1, "something is REFUTED"
     MISTAKE = 1, "the manifests have a mistake"
+    HARMFUL_CHANGE = 1, "applying the change does harm"
     REFUSED = 2, "Kubernetes would refuse an object"
     NOT_READ = 2, "the results do not cover all of the manifests"
     NO_TIME = 2, "the time ran out before the first random run"

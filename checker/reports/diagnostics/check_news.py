@@ -24,7 +24,8 @@ def check_news(outcome: ReportData, diagnostics: Sequence[Diagnostic]) -> News:
         more = (row for each in others for row in (("also", each.title), *each.details))  # one cause, but two fixes
         items.append(NewsItem(diagnostic=evolve(first, details=(*first.details, *more)), environments=environments))
     remarks = [*_remarks(outcome, "".join(environments))]
-    return News(items=items, remarks=remarks, checked=environments, unchecked=outcome.other_environments)
+    unread = outcome.breakage.unread
+    return News(items=items, unread=unread, remarks=remarks, checked=environments, unchecked=outcome.other_environments)
 
 
 def _remarks(outcome: ReportData, environment: str) -> Iterator[str]:

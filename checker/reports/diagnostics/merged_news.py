@@ -27,7 +27,7 @@ def has_news(runs: Iterable[News]) -> bool:
 
 def merged_summary(runs: Sequence[News]) -> Summary:
     """The comment. Of two equally serious diagnostics for one flaw, it has that of the earlier run."""
-    diagnostics = [*map(_with_environments, _each_once(runs))]
+    diagnostics = merged_diagnostics(runs)
     unread = [*dict.fromkeys(part for each in runs for part in each.unread)]
     return Summary(
         headline=_headline(diagnostics, has_unread=bool(unread)),
@@ -35,6 +35,11 @@ def merged_summary(runs: Sequence[News]) -> Summary:
         diagnostics=diagnostics,
         footer=" ".join(_remarks(runs)),
     )
+
+
+def merged_diagnostics(runs: Sequence[News]) -> list[Diagnostic]:
+    """One diagnostic for each flaw, the most serious first, with its environments in the title."""
+    return [*map(_with_environments, _each_once(runs))]
 
 
 def _remarks(runs: Sequence[News]) -> Iterator[str]:

@@ -58,6 +58,7 @@ def details(outcome: ReportData, diagnostics: Sequence[Diagnostic] = (), changes
     ]
     statistics = [("functions", statistics_rows(result.statistics)), ("not reduced", result.unmerged[:MAX_UNMERGED])]
     unknown = [("unchecked", each) for each in unknown_pod_lines(outcome.subject, result)]
+    unknown += (("not read", each) for each in outcome.breakage.unread)
     sections = [
         heading_lines(outcome, diagnostics) if outcome.subject.is_cluster else [],
         changes.splitlines(),

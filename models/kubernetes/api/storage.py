@@ -49,6 +49,8 @@ class PersistentVolumeClaim:
     gates: tuple[Unjudged, ...] = field(default=(), eq=False, repr=False)
     gets_default_class: bool = field(default=False, repr=False)
     """Whether a default class is taken to exist without a manifest, so that no volume without a class fits."""
+    is_static: bool = field(default=False, repr=False)
+    """Whether it is known to need a PersistentVolume of the manifests, so that no class is taken to make one."""
     source: Source
 
 

@@ -63,7 +63,7 @@ def change_diagnostics(found: ChangeResult, *, is_joined: bool = True) -> Iterat
     rules = {each.rule for each in result.notes}
     cells = [each for each in findings(result.answers) if each.name not in rules]
     for alert in alerts(each for each in cells if each.name == CHANGE.name):
-        yield _of_applying(alert.first, found)
+        yield of_applying(alert.first, found)
     yield from diagnostics_of(result, [each for each in cells if each.name != CHANGE.name], is_joined=is_joined)
 
 
@@ -95,7 +95,7 @@ def _with_defects(key: FlawKey, ordinary: DrillResult) -> FlawKey:
     return attrs.evolve(key, codes=tuple(dict.fromkeys((*key.codes, *defects))))
 
 
-def _of_applying(answer: Answer, found: ChangeResult) -> Diagnostic:
+def of_applying(answer: Answer, found: ChangeResult) -> Diagnostic:
     """A finding of the event `change`. If it never ends, and any rollout has it, that one's cause and fix apply."""
     level = Level.ERROR if answer.key in found.result.failing else Level.WARNING
     rollouts = (each for each in findings(found.ordinary.answers) if (each.name, each.about) == (ROLLOUT, answer.about))

@@ -15,9 +15,10 @@ from attrs import Factory, evolve
 from clusterproof.checker.k8s.drill.change.ledger import Claim, Entry, belongs, claims_of, ledger_of
 from clusterproof.checker.k8s.drill.change.reading import Side, Versions
 from clusterproof.checker.k8s.drill.change.run import ChangePlan, ChangeResult, planned_change
-from clusterproof.checker.k8s.drill.planning import nothing_to_drill
+from clusterproof.checker.k8s.drill.planning import accepted_in, nothing_to_drill
 from clusterproof.checker.k8s.drill.simulate.parallel import Runner
 from clusterproof.checker.k8s.mistakes.changes.comparison import Change
+from clusterproof.checker.reports.conclusion.acceptance import expired
 from clusterproof.checker.reports.conclusion.deciding import Conclusion, Order, conclude
 from clusterproof.checker.reports.conclusion.gaps import Gap
 from clusterproof.checker.reports.conclusion.reason import Reason
@@ -48,6 +49,13 @@ class Scope:
     """The further environments of which neither version can be read, each with its error."""
     broken: dict[str, str] = Factory(dict)
     """Those of which only the new version cannot be read."""
+    out_of_reach: list[str] = Factory(list)
+    """Those of `unreadable` that read no changed file."""
+
+    def gap_of(self, environment: str) -> Gap:
+        """The gap that fails a check of an environment which cannot be read."""
+        why = {**self.unreadable, **self.broken}[environment]
+        return Gap(kind="left out", text=why, about=environment, reason=Reason.NOT_READ)
 
     def gaps(self) -> Iterator[Gap]:
         """A gap for each environment that cannot be read."""
@@ -61,7 +69,7 @@ class Review:
     """The answers for a change in all environments."""
 
     results: Mapping[str, ChangeResult]
-    """The default environment, and then the further ones that are touched."""
+    """The default environment, and then the further ones that are touched, or have an acceptance that has expired."""
     scope: Scope
 
     @property
@@ -101,6 +109,11 @@ class ReviewPlan:
         """The plan of the default environment."""
         return next(iter(self.plans.values()))
 
+    def refuse_if_empty(self) -> None:
+        """Raise UsageError if there is nothing to drill."""
+        if _is_empty(self.first.change) and len(self.plans) == 1 and not self.scope.broken:
+            raise nothing_to_drill(self.first.new.facts.coverage)
+
     def run(self, runner: Runner, *, has_scenes: bool, needs_fixes: bool, is_whole: bool) -> Review:
         """Drill one environment after the other. After Ctrl-C, the rest is named. is_whole: all of the first one."""
         results: dict[str, ChangeResult] = {}
@@ -135,10 +148,7 @@ def planned_review(versions: Versions, request: Request, *, limit: str, is_stric
             is_known = name in old.environments or change.old.is_unreadable
             planner.add_further(name, name if is_known else named(name, gone))
     scope.ledger = ledger_of(versions.trees.changed if versions.trees else (), planner.claims)
-    found = ReviewPlan(plans=planner.plans, scope=scope)
-    if _is_empty(change) and len(found.plans) == 1 and not scope.broken:
-        raise nothing_to_drill(found.first.new.facts.coverage)
-    return found
+    return ReviewPlan(plans=planner.plans, scope=scope)
 
 
 def _is_empty(change: Change) -> bool:
@@ -161,11 +171,12 @@ class _Planner:
         trees = self.versions.trees
         self.claims[name] = claims_of(trees, old.footprint, new.footprint) if trees else {}
         is_first = not self.plans
+        is_touched = change.has_differences or any(map(belongs, self.claims[name].values()))
         if not is_first and _is_empty(change) and not change.has_differences and change.after.omitted:
             self.scope.unreadable[name] = sentence(change.after.omitted[0])
+            self.scope.out_of_reach += [name] if trees and not is_touched else []
             return
-        is_touched = change.has_differences or any(map(belongs, self.claims[name].values()))
-        if is_first or is_touched:
+        if is_first or is_touched or _has_expired_acceptance(new):
             excused = change.errors.known if is_first else change.after.omitted  # new errors fail by themselves
             plan = planned_change(old, _without_blame(new, excused), change, self.versions.name)
             needs_old = self.scope.is_strict or (is_first and plan.new.facts.choice.fail_on != "breakage")
@@ -179,6 +190,13 @@ class _Planner:
         except (UsageError, ManifestError) as error:
             is_old_error = bool(earlier) and not self.versions.could_drill(earlier)
             (self.scope.unreadable if is_old_error else self.scope.broken)[name] = str(error)
+
+
+def _has_expired_acceptance(side: Side) -> bool:
+    try:
+        return bool(expired(accepted_in(side.request, side.inputs.applied[0])))
+    except UsageError:  # an old mistake of an environment that the change does not touch
+        return False
 
 
 def _without_blame(side: Side, excused: Collection[Omission]) -> Side:

@@ -1,6 +1,6 @@
 """Drills a change: both versions as far as it reaches, and the way from one to the other."""
 
-from collections.abc import Collection, Iterable, Mapping, Sequence
+from collections.abc import Callable, Collection, Iterable, Mapping, Sequence
 from contextlib import suppress
 
 import attrs
@@ -31,13 +31,13 @@ from clusterproof.checker.k8s.drill.rules.invented import disk_kind
 from clusterproof.checker.k8s.drill.rules.table import notes_of_change
 from clusterproof.checker.k8s.drill.run import DrillPlan
 from clusterproof.checker.k8s.drill.simulate.parallel import Runner
-from clusterproof.checker.k8s.events.catalogue import CHANGE
+from clusterproof.checker.k8s.events.catalogue import CHANGE, EVENTS
 from clusterproof.checker.k8s.mistakes.changes.comparison import Change
 from clusterproof.checker.k8s.mistakes.changes.deployer_names import lost_by_deployers
 from clusterproof.checker.k8s.mistakes.changes.lost_names import LostName, lost_names
 from clusterproof.checker.k8s.mistakes.notes import Note
 from clusterproof.checker.k8s.mistakes.rules.changes import lost_name, refused_update
-from clusterproof.checker.reports.conclusion.acceptance import with_accepted
+from clusterproof.checker.reports.conclusion.acceptance import expired, with_accepted
 from clusterproof.checker.reports.conclusion.answers import Answer, findings
 from clusterproof.checker.request.inputs import Inputs
 from clusterproof.checker.request.request import DrillChoice
@@ -92,20 +92,54 @@ class ChangePlan:
         self, runner: Runner, *, has_scenes: bool = False, needs_fixes: bool = False, is_whole: bool = False
     ) -> ChangeResult:
         """Drill. Fixes are searched only if something fails, or if they are needed. is_whole: simulate everything."""
-        refused = [each.objects[0] for each in self.new.failures(refused_update, change=self.change)]
-        judged = {*(each.lost for each in self.missing), *refused}
+        judged = {*(each.lost for each in self.missing), *self._refused()}
         differing = differences(self.change, self.old, self.new, self.inputs, judged)
+        found = self._drilled(runner, lambda _: True, has_scenes=has_scenes, needs_fixes=needs_fixes, is_whole=is_whole)
+        return attrs.evolve(found, differences=differing)
+
+    def run_without_faults(self, runner: Runner, *, has_fixes: bool) -> ChangeResult:
+        """Drill only as much as can fail `--fail-on breakage`.
+
+        Of the events that the user has not named, that is none. But a rollout shows whether a Service answers at all,
+        and which outage of the change is usual.
+        """
+
+        def shortened(plan: DrillPlan) -> DrillPlan:
+            return attrs.evolve(plan, events=[e for e in EVENTS if e.name in (ROLLOUT, *self.named_events)])
+
+        plan = attrs.evolve(self, old=shortened(self.old), new=shortened(self.new))
+        return plan._drilled(runner, lambda finding: has_fixes and finding.fails)  # noqa: SLF001 (the same class)
+
+    def _drilled(
+        self,
+        runner: Runner,
+        deserves_a_fix: Callable[[Answer], bool],
+        *,
+        has_scenes: bool = False,
+        needs_fixes: bool = False,
+        is_whole: bool = False,
+    ) -> ChangeResult:
+        is_whole = is_whole or any(not each.is_for_cells for each in expired(self.new.facts.accepted))
         names = reached(self.change, self.old, self.new, is_whole=is_whole)
         old, new = within(self.old, names), within(self.new, names)
         earlier = old.run(runner, has_fixes=False)
-        played = self._played(names, refused, earlier, runner, has_scenes=has_scenes)
-        found = self._result(new, new.run(runner, has_scenes=has_scenes, has_fixes=needs_fixes), earlier, played)
-        if not needs_fixes and not runner.interrupted and any(each.event for each in findings(found.result.answers)):
+        played = self._played(names, self._refused(), earlier, runner, has_scenes=has_scenes)
+
+        def judged(*, has_fixes: bool) -> ChangeResult:
+            found = self._result(new, new.run(runner, has_scenes=has_scenes, has_fixes=has_fixes), earlier, played)
+            result = with_weaknesses(attrs.evolve(found.result, is_strict=self.is_strict), self._choice)
+            unanswered = [each for each in found.result.answers if each.state == "no answer"]
+            return attrs.evolve(found, result=result, unanswered=unanswered)
+
+        found = judged(has_fixes=needs_fixes)
+        outages = (each for each in findings(found.result.answers) if each.event)
+        if not needs_fixes and not runner.interrupted and any(map(deserves_a_fix, outages)):
             with suppress(KeyboardInterrupt):  # the answers are complete without fixes
-                found = self._result(new, new.run(runner, has_scenes=has_scenes), earlier, played)
-        result = with_weaknesses(attrs.evolve(found.result, is_strict=self.is_strict), self._choice)
-        unanswered = [each for each in found.result.answers if each.state == "no answer"]
-        return attrs.evolve(found, result=result, differences=differing, unanswered=unanswered)
+                found = judged(has_fixes=True)
+        return found
+
+    def _refused(self) -> list[Ref]:
+        return [each.objects[0] for each in self.new.failures(refused_update, change=self.change)]
 
     @property
     def _choice(self) -> DrillChoice:
@@ -163,7 +197,7 @@ class ChangePlan:
         stopped |= {name for name, row in rows.items() if not lacking.isdisjoint(row.workloads)}
         answers = [  # without those that only repeat a finding of the change
             each
-            for each in since_version(ordinary, earlier)
+            for each in since_version(ordinary, earlier, plan.facts.accepted)
             if each.about not in stopped and (each.name != ROLLOUT or ROLLOUT in (self.named_events or [ROLLOUT]))
         ]
         own = notes_of_change(attrs.evolve(plan.facts, change=self.change, lost=self.lost, rows=rows))

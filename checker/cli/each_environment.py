@@ -1,0 +1,118 @@
+"""Asks the question of `prove` or `explore` in each environment that a check file declares."""
+
+from __future__ import annotations
+
+import argparse
+import sys
+from collections.abc import Callable, Collection, Mapping, Sequence
+from contextlib import closing
+from pathlib import Path
+
+import attrs
+
+from clusterproof.checker import work_clock
+from clusterproof.checker.answering.preparing import expanded_in_time
+from clusterproof.checker.cli.shared_options import about_one_environment
+from clusterproof.checker.interrupts import immediate_interrupts
+from clusterproof.checker.render.escape import file_stem, numbered
+from clusterproof.checker.reports.conclusion.breakage import Breakage
+from clusterproof.checker.reports.conclusion.gaps import Gap
+from clusterproof.checker.reports.conclusion.reason import Reason
+from clusterproof.checker.reports.environments import Environments, report_without_search
+from clusterproof.checker.reports.report_files import Report
+from clusterproof.checker.reports.terminal.layout import Terminal
+from clusterproof.checker.reports.terminal.progress import ProgressLine
+from clusterproof.checker.request.errors import NoWorkloadError
+from clusterproof.checker.request.request import Request
+from clusterproof.checker.running.errors import UNDETERMINED, USAGE_ERROR, message_and_code
+from clusterproof.data_classes import frozen
+
+NOT_REACHED = Gap(kind="interrupted", text="Ctrl-C came before its answer.")
+_REASONS = {USAGE_ERROR: Reason.NOT_READ, UNDETERMINED: Reason.INCOMPLETE}
+"""What the error of a further environment counts as, by its exit code. Any other error ends the command."""
+
+
+@frozen(kw_only=True)
+class Turn:
+    """What a command needs for one environment."""
+
+    options: argparse.Namespace
+    asked: Request
+    """As it was typed, or as it would be typed for this environment alone."""
+    expanded: Request
+    environment: str = ""
+    """Empty unless the command covers several."""
+
+
+def declared_environments(options: argparse.Namespace, asked: Request, expanded: Request) -> Sequence[str]:
+    """The environments of the check file, the default first; none if the command is about only one.
+
+    A second input, such as a dump, belongs to one cluster like the options that describe one.
+    """
+    if about_one_environment(options) or len(asked.manifests) + bool(asked.target) > 1 or asked.rendering is None:
+        return ()
+    return next((each.environments for each in expanded.declarations if each.environments[1:]), ())
+
+
+def each_environment(
+    whole: Turn, names: Sequence[str], answer: Callable[[Turn], Report], *, untouched: Collection[str] = ()
+) -> Environments:
+    """The reports on some environments. An error in a further one is its answer, and does not stop the others.
+
+    whole: with the request of the default environment, which is the first of the names.
+    """
+    reports, idle = dict[str, Report](), dict[str, NoWorkloadError]()
+    for name in names:
+        try:
+            reports[name] = answer(_turn(whole, names, name))
+        except (Exception, KeyboardInterrupt) as error:
+            if isinstance(error, NoWorkloadError) and not error.has_unread_parts:
+                idle[name] = error
+            elif reports and (gap := _gap_for(error, name)):
+                reports[name] = report_without_search(name, Breakage(gaps=[gap]), Terminal.of(sys.stdout))
+            else:
+                raise
+    if not reports:
+        raise idle[names[0]]
+    return Environments(reports=reports, untouched=untouched, idle=[*idle])
+
+
+def _gap_for(error: BaseException, environment: str) -> Gap | None:
+    if isinstance(error, KeyboardInterrupt):
+        return NOT_REACHED
+    text, code = message_and_code(error)
+    if code not in _REASONS:
+        return None
+    about = environment if code == USAGE_ERROR else ""
+    return Gap(kind="no answer", text=" ".join(text.split()), about=about, reason=_REASONS[code])
+
+
+def _turn(whole: Turn, names: Sequence[str], name: str) -> Turn:
+    """Each environment has the whole time limit. A further one has its own folders inside those of the options."""
+    assert whole.asked.rendering is not None
+    asked = attrs.evolve(whole.asked, rendering=attrs.evolve(whole.asked.rendering, environment=name))
+    own: dict[str, object] = {"environments": names}
+    expanded = whole.expanded
+    if name != names[0]:
+        began = work_clock.now()
+        own |= {"began": began, **_folders(vars(whole.options), _folder_names(names)[name])}
+        with immediate_interrupts(), closing(ProgressLine(started=began)) as progress:
+            expanded = expanded_in_time(asked, progress)
+    options = argparse.Namespace(**vars(whole.options) | own)
+    return Turn(options=options, asked=asked, expanded=expanded, environment=name)
+
+
+def _folder_names(names: Sequence[str]) -> Mapping[str, str]:
+    found: dict[str, str] = {}
+    for name in names:
+        found[name] = next(each for each in numbered(file_stem(name)) if each not in found.values())
+    return found
+
+
+def _folders(options: Mapping[str, str | None], inner: str) -> Mapping[str, str | None]:
+    """An environment that an interrupted run has not reached has no checkpoint to resume."""
+    found: dict[str, str | None]
+    found = {name: str(Path(path, inner)) for name in ("out", "checkpoint", "resume") if (path := options.get(name))}
+    if (resumed := found.get("resume")) and not Path(resumed).exists():
+        found |= {"checkpoint": resumed, "resume": None}
+    return found

@@ -1,0 +1,86 @@
+"""Hands all that fails `drill --from --fail-on breakage` to a check."""
+
+from collections.abc import Iterator, Sequence
+
+import attrs
+
+from clusterproof.checker.k8s.drill.change.diagnostics import of_applying
+from clusterproof.checker.k8s.drill.change.environments import Review, Scope
+from clusterproof.checker.k8s.drill.change.report import changed_objects
+from clusterproof.checker.k8s.drill.change.run import ChangeResult
+from clusterproof.checker.k8s.drill.change.unchecked import touched_unread
+from clusterproof.checker.k8s.drill.report.diagnostics import diagnostics_of
+from clusterproof.checker.k8s.drill.report.note_diagnostics import note_diagnostic
+from clusterproof.checker.k8s.drill.report.notes import note_answer
+from clusterproof.checker.k8s.drill.rules import changes
+from clusterproof.checker.k8s.events.catalogue import CHANGE
+from clusterproof.checker.k8s.mistakes.describing import Describer
+from clusterproof.checker.k8s.mistakes.notes import Severity
+from clusterproof.checker.k8s.mistakes.rule import rules_in
+from clusterproof.checker.reports.conclusion.answers import Answer, alerts
+from clusterproof.checker.reports.conclusion.breakage import Break, Breakage
+from clusterproof.checker.reports.conclusion.reason import Reason
+from clusterproof.checker.reports.diagnostics.diagnostic import Diagnostic, Level
+from clusterproof.checker.reports.diagnostics.news import no_answer
+from clusterproof.event_names import shown_event
+from clusterproof.groups import grouped
+from clusterproof.models.kubernetes.api.manifests import is_workload
+
+_EXPLAINING = {each.name for each in rules_in(changes) if each.severity is Severity.WARNING}
+"""The warnings that say how to split a change. A check has no such rules."""
+
+
+def breakage_of(environment: str, found: ChangeResult, scope: Scope) -> Breakage:
+    """Each answer and each gap that fails the drill of an environment, and the findings that are accepted."""
+    result = found.result
+    answers = () if result.coverage.has_only_side_files else result.answers  # then the gap of the main part fails
+    wanted = [each for each in answers if each.fails or (each.state == "accepted" and not _needs_a_fault(each))]
+    notes = [*_of_notes(found, wanted)]
+    told = {answer.key for each in notes for answer in each.answers}
+    cells = [*_of_cells(found, [each for each in wanted if each.key not in told])]
+    is_played = any(each.name == CHANGE.name and each.state in ("holds", "known") for each in answers)
+    return Breakage(
+        breaks=[*notes, *cells],
+        gaps=[each for each in result.gaps if each.fails],
+        unread=touched_unread(Review(results={environment: found}, scope=scope)),
+        is_harmless=is_played and not wanted,
+        data=changed_objects(found),
+    )
+
+
+def _needs_a_fault(answer: Answer) -> bool:
+    return bool(answer.event) and answer.name != CHANGE.name
+
+
+def _of_notes(found: ChangeResult, answers: Sequence[Answer]) -> Iterator[Break]:
+    by_key, describer = {each.key: each for each in answers}, Describer(found.change.after, found.change.before)
+    for note in found.result.notes:
+        answer = by_key.get(note_answer(note).key)
+        if answer or (note.rule in _EXPLAINING and not note.accepted):
+            own = [attrs.evolve(answer, reason=Reason.MISTAKE, codes=(note.rule,))] if answer else []
+            diagnostic = note_diagnostic([note], found.result)
+            yield Break(diagnostic=diagnostic, answers=own, workloads=describer.workloads(note))
+
+
+def _of_cells(found: ChangeResult, answers: Sequence[Answer]) -> Iterator[Break]:
+    """The outages, the events that do not end, and the missing answers."""
+    for alert in alerts(each for each in answers if each.name == CHANGE.name):
+        yield _harm(of_applying(alert.first, found), alert.findings)
+    others = [each for each in answers if each.name != CHANGE.name or each.state != "finding"]
+    for (about, state), own in grouped(((each.about, each.state), each) for each in others).items():
+        if state == "no answer":
+            title = f"The simulation has no answer for {about}, after {shown_event(own[0].name)}: {own[0].text}"
+            yield Break(diagnostic=no_answer(title), answers=own, workloads=_workloads(own))
+        else:
+            explained = diagnostics_of(found.result, own, is_joined=False) if state == "finding" else []
+            plain = Diagnostic(level=Level.ERROR, code="harmful-change", title=own[0].text, place=own[0].place)
+            yield from (_harm(each, own) for each in explained or [plain])
+
+
+def _harm(diagnostic: Diagnostic, findings: Sequence[Answer]) -> Break:
+    own = [attrs.evolve(e, reason=Reason.HARMFUL_CHANGE, codes=e.codes or (diagnostic.code,)) for e in findings]
+    return Break(diagnostic=diagnostic, answers=own, workloads=_workloads(own))
+
+
+def _workloads(answers: Sequence[Answer]) -> list[str]:
+    return [*dict.fromkeys(name for each in answers for name in each.objects if is_workload(name))]

@@ -1,0 +1,95 @@
+"""What the drill of a change adds to a check: the harm that needs no fault, unless the check has reported it."""
+
+from __future__ import annotations
+
+from collections.abc import Collection, Mapping, Sequence
+from typing import Any
+
+from attrs import evolve
+
+from clusterproof.checker.reports.conclusion.answers import Answer
+from clusterproof.checker.reports.conclusion.expected import JudgedResult
+from clusterproof.checker.reports.conclusion.gaps import Gap
+from clusterproof.checker.reports.diagnostics.diagnostic import Diagnostic, FlawKey, Level
+from clusterproof.checker.results.mistake import Consequence, Mistake
+from clusterproof.data_classes import frozen
+
+_ROLLOUT = "rollout"
+
+
+@frozen(kw_only=True)
+class Break:
+    """One thing that the drill says of a change."""
+
+    diagnostic: Diagnostic
+    answers: Sequence[Answer] = ()
+    """Its findings or missing answers. A warning has none."""
+    workloads: Sequence[str] = ()
+    """Those that it strikes."""
+
+    @property
+    def fails(self) -> bool:
+        """Whether it fails the run."""
+        return any(each.fails for each in self.answers)
+
+
+@frozen(kw_only=True)
+class Breakage:
+    """The result of applying a change to the running old version. It is empty without `--from`."""
+
+    breaks: Sequence[Break] = ()
+    gaps: Sequence[Gap] = ()
+    """Those that fail the run."""
+    unread: Sequence[str] = ()
+    """As in `News`."""
+    is_harmless: bool = False
+    """Whether the change has met running pods, and has done them no harm."""
+    data: Mapping[str, Any] | None = None
+    """What differs between the versions, for the JSON."""
+
+    @property
+    def answers(self) -> list[Answer]:
+        """The answers of all its breaks."""
+        return [*dict.fromkeys(answer for each in self.breaks for answer in each.answers)]
+
+    @property
+    def diagnostics(self) -> list[Diagnostic]:
+        """Its errors and warnings. What is accepted has none."""
+        return [each.diagnostic for each in self.breaks if each.fails or not each.answers]
+
+    def about(self, workloads: Collection[str]) -> Breakage:
+        """The part that strikes some workloads."""
+        return evolve(self, breaks=[e for e in self.breaks if any(name in workloads for name in e.workloads)])
+
+    def sharpened(self, mistake: Mistake) -> Mistake:
+        """A mistake of a check. One that only warns in a single version fails if the drill fails the change for it."""
+        own = (each for each in self.breaks if each.diagnostic.code == mistake.code and each.fails)
+        fails = any(key.objects == mistake.objects[: len(key.objects)] for each in own for key in each.diagnostic.keys)
+        is_raised = fails and mistake.consequence is Consequence.WARNS
+        return evolve(mistake, consequence=Consequence.FAILS, is_for_authors=False) if is_raised else mistake
+
+    def beside(self, judgement: JudgedResult, diagnostics: Sequence[Diagnostic], gaps: Sequence[Gap]) -> Breakage:
+        """What is left to say after a check.
+
+        A failure goes only if the check fails for the same flaw, or if the user has accepted that flaw. Neither a
+        warning nor a finding that the check takes for an old one stands for it.
+        """
+        errors = [key for each in diagnostics if each.level is Level.ERROR for key in each.keys]
+        errors += (FlawKey((e.code,), e.objects) for e, answer in judgement.mistakes if answer.state == "accepted")
+        said = [*errors, *(key for each in diagnostics for key in each.keys)]
+        rollouts = (each for each in judgement.answers if each.after == _ROLLOUT)
+        hanging = {each.about for each in rollouts if each.state in ("finding", "accepted")}
+
+        def is_told(found: Break) -> bool:
+            keys, others = found.diagnostic.keys, errors if found.fails else said
+            if keys and all(any(key.matches(other) for other in others) for key in keys):
+                return True
+            only_hangs = bool(found.answers) and all(each.is_stuck for each in found.answers)
+            return only_hangs and bool(found.workloads) and hanging.issuperset(found.workloads)
+
+        failing = {each.text for each in gaps if each.fails}
+        return evolve(
+            self,
+            breaks=[each for each in self.breaks if not is_told(each)],
+            gaps=[each for each in self.gaps if each.text not in failing],
+        )

@@ -1,0 +1,199 @@
+"""One report for several environments. It has the worst exit code, and a flaw that they share stands once."""
+
+from __future__ import annotations
+
+from collections.abc import Collection, Iterator, Mapping, Sequence
+from functools import partial
+from typing import TYPE_CHECKING, Any
+
+from attrs import evolve
+
+from clusterproof.checker.render.escape import printable
+from clusterproof.checker.reports.conclusion.answers import Answer
+from clusterproof.checker.reports.conclusion.baseline import FURTHER_ENVIRONMENTS
+from clusterproof.checker.reports.conclusion.breakage import Breakage
+from clusterproof.checker.reports.conclusion.deciding import Conclusion, Order, conclude
+from clusterproof.checker.reports.conclusion.reason import Reason
+from clusterproof.checker.reports.diagnostics.comment import Item, Summary
+from clusterproof.checker.reports.diagnostics.diagnostic import Diagnostic, check_block
+from clusterproof.checker.reports.diagnostics.merged_news import merged_diagnostics
+from clusterproof.checker.reports.diagnostics.news import News, NewsItem
+from clusterproof.checker.reports.diagnostics.of_checks import of_gap
+from clusterproof.checker.reports.report_files import Report, json_data
+from clusterproof.checker.reports.terminal.cluster_screen import INDENT, diagnostic_sections
+from clusterproof.checker.reports.terminal.layout import Terminal, joined_sections
+from clusterproof.data_classes import frozen
+from clusterproof.groups import grouped
+from clusterproof.wording import counted, listed
+
+if TYPE_CHECKING:
+    from clusterproof.checker.render.html.document import Document
+
+MAX_NAMES = 6
+
+
+def of_further(environment: str, answer: Answer) -> Answer:
+    """An answer of a further environment, which must not pass for the same one of the default environment."""
+    return evolve(_saying(environment, answer), about=f"{environment}: {answer.about}")
+
+
+def _saying(environment: str, answer: Answer) -> Answer:
+    return evolve(answer, text=answer.text and f"{answer.text} (in {environment})")
+
+
+def report_without_search(environment: str, breakage: Breakage, terminal: Terminal) -> Report:
+    """The report on an environment in which no workload was checked. Only what fails it has something to say."""
+    conclusion = conclude(breakage.answers, breakage.gaps, Order.CHECK, [Reason.UNCHANGED])
+    diagnostics = [*map(of_gap, breakage.gaps), *breakage.diagnostics]
+    headline = f"{conclusion.word}: in {environment}, {conclusion.reason.words}."
+    items = [NewsItem(diagnostic=each, environments=(environment,)) for each in diagnostics]
+    blocks = (check_block(each, terminal) for each in diagnostics)
+    return Report(
+        command="check",
+        result=None,
+        answers=breakage.answers,
+        gaps=breakage.gaps,
+        conclusion=conclusion,
+        headline=headline,
+        text=joined_sections([[printable(headline)], *blocks, [conclusion.exit_line()]]),
+        data=lambda: {"diagnostics": [each.to_json() for each in diagnostics]},
+        comment=partial(Summary, headline=headline, diagnostics=diagnostics),
+        news=partial(News, items=items, unread=breakage.unread),
+    )
+
+
+@frozen(kw_only=True)
+class Environments:
+    """The reports on the environments of a run."""
+
+    reports: Mapping[str, Report]
+    """By name. The first is that of a search, and keeps the names that its answers have in a run of its own."""
+    untouched: Collection[str] = ()
+    """Those that the change of `--from` does not touch. Some may have a report."""
+    idle: Collection[str] = ()
+    """Those that have no workload to check."""
+
+    @property
+    def conclusion(self) -> Conclusion:
+        """The worst of all."""
+        return conclude((), (), Order.CHECK, (each.conclusion.reason for each in self.reports.values()))
+
+    @property
+    def shown(self) -> dict[str, Report]:
+        """The reports that have something to say, the worst first; at least one."""
+        names = [name for name, each in self.reports.items() if each.exit_code or name not in self.untouched]
+        names.sort(key=lambda name: Order.CHECK.rank(self.reports[name].conclusion.reason)[0])
+        return {name: self.reports[name] for name in names or [*self.reports][:1]}
+
+    def report(self, terminal: Terminal, *, is_whole: bool) -> Report:
+        """The one report. is_whole: with the complete text of each environment."""
+        (name, first), *further = self.reports.items()
+
+        def of_all(field: str) -> list[Answer]:
+            own = [_saying(name, each) for each in getattr(first, field)]
+            return [*own, *(of_further(other, one) for other, each in further for one in getattr(each, field))]
+
+        gaps = [evolve(gap, text=f"{other}: {gap.text}") for other, each in self.reports.items() for gap in each.gaps]
+        return evolve(
+            first,
+            answers=of_all("answers"),
+            limits=of_all("limits"),
+            gaps=gaps,
+            conclusion=self.conclusion,
+            headline=self._headline(),
+            text=self._text(terminal, is_whole=is_whole),
+            data=self._json,
+            document=self._document,
+            comment=self._comment if all(each.comment for each in self.shown.values()) else None,
+            news=self._news,
+        )
+
+    def _headline(self) -> str:
+        shown = self.shown
+        if len(shown) == 1:
+            return _headline_of(*shown.values())
+        failing = [name for name, each in shown.items() if each.exit_code]
+        count = f"{len(failing)} of " * bool(failing) + counted(len(shown), "environment")
+        return f"{self.conclusion.word} in {count}: {listed(failing or shown, MAX_NAMES)}."
+
+    def _others(self) -> Iterator[str]:
+        if untouched := [name for name in self.untouched if name not in self.shown]:
+            yield f"The change does not touch {listed(untouched, MAX_NAMES)}."
+        if self.idle:
+            yield f"There is no workload to check in {listed(self.idle, MAX_NAMES)}."
+
+    def _text(self, terminal: Terminal, *, is_whole: bool) -> str:
+        shown, word = self.shown, self.conclusion.word
+        others = [line for each in self._others() for line in terminal.paragraph(each)]
+        if len(shown) == 1:
+            first, *lines = next(iter(shown.values())).text.splitlines()
+            return joined_sections([[first, *others, *lines]])
+        top = [terminal.paint(word, word) + printable(self._headline()).removeprefix(word)]
+        top += (f"  {printable(_headline_of(each))}" for each in shown.values())
+        if is_whole or not all(each.comment for each in shown.values()):
+            body = [[printable(f"== {name}"), *_without_exit_line(each)] for name, each in shown.items()]
+            return joined_sections([[*top, *others], *body, [self.conclusion.exit_line()]])
+        return joined_sections(
+            [
+                [*top, *others],
+                *diagnostic_sections(self._diagnostics(), terminal),
+                [line for each in self._passages() for line in terminal.paragraph(each, INDENT)],
+                ["Tables and details: -v, or --environment NAME", self.conclusion.exit_line()],
+            ]
+        )
+
+    def _summaries(self) -> dict[str, Summary]:
+        return {name: each.comment() for name, each in self.shown.items() if each.comment}
+
+    def _diagnostics(self) -> list[Diagnostic]:
+        own = ((name, each.diagnostics) for name, each in self._summaries().items())
+        return merged_diagnostics([News(items=[NewsItem(diagnostic=e, environments=(n,)) for e in d]) for n, d in own])
+
+    def _passages(self) -> list[str]:
+        """Each once, with its environments unless it holds in all."""
+        said = grouped((text, name) for name, each in self._summaries().items() for text in each.passages)
+        everywhere = len(self.shown)
+        return [f"In {listed(names)}: " * (len(names) < everywhere) + text for text, names in said.items()]
+
+    def _comment(self) -> Summary:
+        first, *further = self._summaries().values()
+        if not further:
+            return evolve(first, footer=" ".join(self._others()))
+        return Summary(
+            headline=f"clusterproof {next(iter(self.reports.values())).command}: {self._headline()}",
+            diagnostics=self._diagnostics(),
+            items=[Item("result", _headline_of(each)) for each in self.shown.values()],
+            passages=self._passages(),
+            footer=" ".join(self._others()),
+        )
+
+    def _news(self) -> News:
+        """Each environment is accounted for, so `comment` misses none."""
+        own = {name: each.news() for name, each in self.reports.items()}
+        return News(
+            items=[evolve(item, environments=(name,)) for name, each in own.items() for item in each.items],
+            unread=[*dict.fromkeys(part for each in own.values() for part in each.unread)],
+            remarks=[*dict.fromkeys(remark for each in own.values() for remark in each.remarks)],
+            checked=tuple(dict.fromkeys((*own, *self.untouched, *self.idle))),
+            unchecked=next(iter(own.values())).unchecked,
+        )
+
+    def _json(self) -> dict[str, Any]:
+        """As in a drill, the keys are about the first environment, so that it remains its baseline."""
+        first, *further = ({**json_data(each), "environment": name} for name, each in self.reports.items())
+        return {**first, FURTHER_ENVIRONMENTS: {each["environment"]: each for each in further}}
+
+    def _document(self) -> Document:
+        from clusterproof.checker.reports.files.html_environments import joined_document  # only --html needs it
+
+        remarks: Sequence[str] = [*map(_headline_of, self.shown.values())] if len(self.shown) > 1 else []
+        first = next(iter(self.reports.values()))
+        return joined_document(first, self.shown, self._headline(), " ".join([*remarks, *self._others()]))
+
+
+def _headline_of(report: Report) -> str:
+    return report.headline or report.text.partition("\n")[0]
+
+
+def _without_exit_line(report: Report) -> list[str]:
+    return [each for each in report.text.splitlines() if not each.startswith(report.conclusion.exit_line())]
