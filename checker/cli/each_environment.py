@@ -22,7 +22,7 @@ from clusterproof.checker.reports.environments import Environments, report_witho
 from clusterproof.checker.reports.report_files import Report
 from clusterproof.checker.reports.terminal.layout import Terminal
 from clusterproof.checker.reports.terminal.progress import ProgressLine
-from clusterproof.checker.request.errors import NoWorkloadError
+from clusterproof.checker.request.errors import NoWorkloadError, UsageError
 from clusterproof.checker.request.request import Request
 from clusterproof.checker.running.errors import UNDETERMINED, USAGE_ERROR, message_and_code
 from clusterproof.data_classes import frozen
@@ -30,6 +30,10 @@ from clusterproof.data_classes import frozen
 NOT_REACHED = Gap(kind="interrupted", text="Ctrl-C came before its answer.")
 _REASONS = {USAGE_ERROR: Reason.NOT_READ, UNDETERMINED: Reason.INCOMPLETE}
 """What the error of a further environment counts as, by its exit code. Any other error ends the command."""
+
+
+class NoRowError(UsageError):
+    """An environment has none of the workloads that `--workload` names."""
 
 
 @frozen(kw_only=True)
@@ -61,12 +65,12 @@ def each_environment(
 
     whole: with the request of the default environment, which is the first of the names.
     """
-    reports, idle = dict[str, Report](), dict[str, NoWorkloadError]()
+    reports, idle = dict[str, Report](), dict[str, Exception]()
     for name in names:
         try:
             reports[name] = answer(_turn(whole, names, name))
         except (Exception, KeyboardInterrupt) as error:
-            if isinstance(error, NoWorkloadError) and not error.has_unread_parts:
+            if isinstance(error, NoRowError) or (isinstance(error, NoWorkloadError) and not error.has_unread_parts):
                 idle[name] = error
             elif reports and (gap := _gap_for(error, name)):
                 reports[name] = report_without_search(name, Breakage(gaps=[gap]), Terminal.of(sys.stdout))

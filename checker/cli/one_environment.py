@@ -16,7 +16,7 @@ from clusterproof.checker.answering.choice import procedure_for
 from clusterproof.checker.answering.drill_names import drill_names
 from clusterproof.checker.answering.preparing import completed_for_command, prepare_subject
 from clusterproof.checker.answering.resolving import resolve
-from clusterproof.checker.cli.each_environment import Turn
+from clusterproof.checker.cli.each_environment import NoRowError, Turn
 from clusterproof.checker.cli.ray_option import machines_at, ray_address_of
 from clusterproof.checker.cli.shared_options import cores_of, number_of
 from clusterproof.checker.interrupts import immediate_interrupts
@@ -25,7 +25,7 @@ from clusterproof.checker.reports.conclusion.breakage import Breakage
 from clusterproof.checker.reports.conclusion.expected import ExpectedFindings, expected_findings
 from clusterproof.checker.reports.report_files import Report
 from clusterproof.checker.reports.terminal.progress import ProgressLine
-from clusterproof.checker.request.errors import NoWorkloadError, UsageError
+from clusterproof.checker.request.errors import UsageError
 from clusterproof.checker.request.object_names import objects_called
 from clusterproof.checker.request.request import Request, is_number
 from clusterproof.checker.request.subject import Part, Subject
@@ -44,7 +44,7 @@ if TYPE_CHECKING:
 NEEDS_EVENTS = "--workload selects a row of the table of events; add --event all"
 
 
-@frozen(kw_only=True)
+@frozen
 class _Prepared:
     """All that is known before the search."""
 
@@ -97,14 +97,7 @@ class Prover:
         subject, unchanged = earlier.changed_part(selected, whole, expected.accepted)
         breakage = comparison.breakage(name, options, progress, _rows_of(selected) if options.workload else None)
         subject = attrs.evolve(subject, mistakes=subject.mistakes and tuple(map(breakage.sharpened, subject.mistakes)))
-        return _Prepared(
-            subject=subject,
-            expected=expected,
-            rows=_named_rows(turn, whole),
-            earlier=earlier,
-            unchanged=unchanged,
-            breakage=breakage,
-        )
+        return _Prepared(subject, expected, _named_rows(turn, whole), earlier, unchanged, breakage)
 
     def _selected(self, subject: Subject, turn: Turn) -> Subject:
         """The subject with the searches that --workload and --part leave."""
@@ -120,7 +113,7 @@ class Prover:
                 subject = with_only_workloads(subject, own or names)
             except UsageError as error:
                 is_elsewhere = not (own or (subject.inputs and subject.inputs.errors))
-                raise NoWorkloadError(str(error)) if is_elsewhere else error from None
+                raise NoRowError(str(error)) if is_elsewhere else error from None
         return subject if part is None else procedure_for(subject.request).with_only_part(subject, part)
 
 

@@ -67,7 +67,7 @@ def read_declared(declaration: Declaration, settings: Settings) -> Deployed:
             environment=declaration.environment,
             environments=declaration.environments,
             has_requested_environment=False,
-            essential=[*failed],
+            essential=[each for each in failed if not (each.listed_as and each.listed_as.is_optional)],
         )
 
 

@@ -24,6 +24,8 @@ class DeclaredSource:
     place: Source
     namespace: str = ""
     is_namespace_made_up: bool = False
+    is_optional: bool = False
+    """Whether a run may pass if it cannot be rendered, as with a minor part of a guess."""
     release: str = ""
     repository: str = ""
     version: str = ""

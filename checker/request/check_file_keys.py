@@ -84,9 +84,13 @@ DRILL: Mapping[str, Key] = {
 _NAMESPACE = Key("the namespace of objects that name none", lambda: TEXT)
 _ASSIGNMENT: Schema = {"type": "string", "pattern": "="}
 
+_OF_ANY_SOURCE = {
+    "namespace": _NAMESPACE,
+    "optional": Key("true: if it cannot be rendered, reports say so, but may pass", lambda: {"type": "boolean"}),
+}
 SOURCES: Mapping[str, Mapping[str, Key]] = {
-    "path": {"path": Key("a file, a folder, or a pattern with *", lambda: PATH), "namespace": _NAMESPACE},
-    "kustomization": {"kustomization": Key("the folder of a kustomization", lambda: PATH), "namespace": _NAMESPACE},
+    "path": {"path": Key("a file, a folder, or a pattern with *", lambda: PATH), **_OF_ANY_SOURCE},
+    "kustomization": {"kustomization": Key("the folder of a kustomization", lambda: PATH), **_OF_ANY_SOURCE},
     "chart": {
         "chart": Key("the folder of a chart, or its name in `repository`", lambda: PATH),
         "values": Key("values files; the last one wins", lambda: _one_or_more(TEXT)),
@@ -95,14 +99,14 @@ SOURCES: Mapping[str, Mapping[str, Key]] = {
             lambda: {"anyOf": [{"type": "object"}, *_one_or_more(_ASSIGNMENT)["anyOf"]]},
         ),
         "release": Key("the name of the release; default: that of the chart", lambda: TEXT),
-        "namespace": _NAMESPACE,
+        **_OF_ANY_SOURCE,
         "made_up_namespace": Key("keeps the chart apart from other sources until you set `namespace`", lambda: TEXT),
         "repository": Key("the URL of a remote chart's repository; needs --fetch", lambda: TEXT),
         "version": Key("the version of a remote chart", lambda: {"type": ["string", "number"]}),
     },
     "command": {
         "command": Key("a shell command that prints manifests; needs --run-commands", lambda: PATH),
-        "namespace": _NAMESPACE,
+        **_OF_ANY_SOURCE,
     },
 }
 """The keys of each kind of source."""

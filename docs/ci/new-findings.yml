@@ -11,34 +11,25 @@ concurrency: ${{ github.workflow }}-${{ github.event.number || github.run_id }}
 jobs:
   clusterproof:
     runs-on: ubuntu-latest
-    timeout-minutes: 20
+    timeout-minutes: 60 # `prove` takes up to 10 for each environment
     steps:
       - uses: actions/checkout@v6
       - uses: OWNER/clusterproof@main
         id: check
-        if: ${{ !cancelled() }}
         with:
           args: prove -f .
           compare: true
-      - uses: OWNER/clusterproof@main
-        id: drill
-        if: ${{ !cancelled() }}
-        with:
-          args: drill -f .
-          compare: true
-          fail-on: breakage # overrides clusterproof.yaml
       # This step posts the comment, even after a timeout. A fork cannot post, so see the job's summary there.
       - if: ${{ always() && github.event.pull_request.head.repo.full_name == github.repository }}
         env:
           GH_TOKEN: ${{ github.token }}
           NUMBER: ${{ github.event.number }}
-          CHECK: ${{ steps.check.outputs.news }}
-          DRILL: ${{ steps.drill.outputs.news }}
+          NEWS: ${{ steps.check.outputs.news }}
           JOB: ${{ github.workflow }} ${{ github.job }} ${{ strategy.job-index }}
         run: |
           issues="repos/$GITHUB_REPOSITORY/issues" mark="<!-- clusterproof $(echo "$JOB" | cksum) -->" has_news=no
-          text=$(clusterproof comment --check "$CHECK" --drill "$DRILL") || has_news=yes
-          log="[The whole reports]($GITHUB_SERVER_URL/$GITHUB_REPOSITORY/actions/runs/$GITHUB_RUN_ID)"
+          text=$(clusterproof comment --check "$NEWS") || has_news=yes
+          log="[The whole report]($GITHUB_SERVER_URL/$GITHUB_REPOSITORY/actions/runs/$GITHUB_RUN_ID)"
           body=$(printf '%s\n\n' "$mark" "${text:-**clusterproof has no answer.**}" "$log")
           own=".[] | select(.user.type == \"Bot\" and (.body | startswith(\"$mark\"))) | .id"
           id=$(gh api --paginate "$issues/$NUMBER/comments" --jq "$own" | tail -n 1)

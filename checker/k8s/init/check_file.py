@@ -2,7 +2,6 @@
 
 from __future__ import annotations
 
-import glob
 import textwrap
 from collections.abc import Iterator, Mapping, Sequence
 
@@ -69,8 +68,8 @@ def check_file_text(trials: Sequence[Trial], scope: Mapping[str, int]) -> str:
     """A clusterproof.yaml. trials: one for each environment, the default first. scope: the workers and zones."""
     first = trials[0].proposal
     if first.environment or len(trials) > 1:
-        usable = [first, *(each.proposal for each in trials[1:] if each.is_usable)]
-        lines = [*_environments(usable, [each.proposal for each in trials[1:] if not each.is_usable])]
+        usable = [first, *(each.proposal for each in trials[1:] if not each.is_empty)]
+        lines = [*_environments(usable, [each.proposal for each in trials[1:] if each.is_empty])]
     else:
         lines = [*_sources(first.entries), *_exclusions(first)]
     nodes = [
@@ -90,11 +89,11 @@ def _environments(proposals: Sequence[Proposal], empty: Sequence[Proposal]) -> I
     if shared:
         yield from _sources([each for each in first.active if each.fields in shared])
     yield "# These environments were guessed from the names of folders and files. Delete any that is wrong."
-    yield "environments:  # The first is the default. To choose another, use --environment NAME."
+    yield "environments:  # `prove` checks all of them. A drill takes the first, or that of --environment NAME."
     for each in proposals:
         yield from (f"  {line}" for line in _environment(each, shared, is_first=each is first))
     for each in empty:
-        yield "  # This environment is commented out, because nothing in it can be checked."
+        yield "  # This environment is commented out, because it has no workload."
         yield from (f"  # {line}" for line in _environment(each, shared, is_first=False))
     written = [each.environment for each in (*proposals, *empty)]
     if others := [name for name in first.environments if name not in written]:
@@ -124,13 +123,14 @@ def _recipes(proposal: Proposal) -> Iterator[str]:
 
 
 def _sources(entries: Sequence[Entry]) -> Iterator[str]:
-    """The active entries, all that cannot be read, and the first doubtful ones."""
+    """The active entries, all that a check file cannot have, and the first doubtful ones."""
     yield "sources:"
     for entry in (each for each in entries if each.is_active):
+        yield from _problem("TODO: Correct or remove this source. It cannot be read", entry)
         yield from _advice(entry)
         yield from (f"  {line}" for line in _item(entry))
-    for entry in (each for each in entries if each.problem):
-        yield from _problem(entry.problem)
+    for entry in (each for each in entries if each.is_refused):
+        yield from _problem("Left out, because it cannot be a source", entry)
         yield from _advice(entry)
         yield from (f"  # {line}" for line in _item(entry))
     doubtful, last = [each for each in entries if each.doubt], ""
@@ -143,22 +143,19 @@ def _sources(entries: Sequence[Entry]) -> Iterator[str]:
 
 
 def _exclusions(proposal: Proposal) -> Iterator[str]:
-    if proposal.patterns:
-        yield "exclude:"
     if proposal.excluded:
+        yield "exclude:"
         yield "  # These paths seem to belong to other environments, or to duplicate other sources."
     yield from map(_pattern, proposal.excluded)
-    for file, problem in proposal.unreadable_files.items():
-        yield from _problem(problem)
-        yield _pattern(glob.escape(file))
 
 
 def _pattern(text: str) -> str:
     return f"  - {_yaml('a', text).removeprefix('a: ')}"
 
 
-def _problem(text: str) -> list[str]:
-    return _comment(textwrap.shorten(f"NOT CHECKED: {text}", MAX_QUOTE, placeholder=" ..."), "  ")
+def _problem(heading: str, entry: Entry) -> list[str]:
+    text = textwrap.shorten(f"{heading}: {entry.problem}", MAX_QUOTE, placeholder=" ...")
+    return _comment(text, "  ") if entry.problem else []
 
 
 def _advice(entry: Entry) -> Iterator[str]:

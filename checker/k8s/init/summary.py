@@ -38,7 +38,7 @@ def source_lines(file: Path, trial: Trial, alone: Mapping[Entry, Sequence[Render
     if rest := sum(bool(each.doubt) for each in proposal.entries) - len(alone):
         yield f"  and {rest} more"
     if problems := _problem_lines(proposal):
-        yield "These sources and files cannot be read, so they are left out:"
+        yield "These sources cannot be read:"
         yield from problems
     if mistakes := _mistake_lines(trial.invalid):
         yield "These objects are invalid. They are kept, because they might be deployed:"
@@ -55,7 +55,8 @@ def _stand_in_lines(units: Sequence[Rendered]) -> Iterator[str]:
 
 def obstacle_lines(trial: Trial) -> list[str]:
     """Why there is nothing to check."""
-    unread = dict.fromkeys((*trial.invalid, *trial.manifests.omitted))
+    said = _of_problems(trial)
+    unread = dict.fromkeys(e for e in (*trial.invalid, *trial.manifests.omitted, *trial.hidden_gaps) if e not in said)
     return [*_problem_lines(trial.proposal), *_mistake_lines([*unread])]
 
 
@@ -66,13 +67,19 @@ def coverage_lines(trials: Sequence[Trial], omitted: Sequence[Omission]) -> Iter
     yield f"{counted(first.workloads, 'workload')} will be checked{where}."
     postponed = [each for each in omitted if each.reason in POSTPONED]
     yield from (f"  {line}" for line in _postponed_lines(postponed, first))
-    others = [each for each in omitted if each not in (*postponed, *first.invalid)]
+    others = [each for each in omitted if each not in (*postponed, *first.invalid, *_of_problems(first))]
     if lines := [*_unchecked_lines(first, others)]:
         yield "Not checked:"
         yield from (f"  {line}" for line in lines)
     if trials[1:]:
-        yield "To check another environment, add --environment NAME:"
+        yield "`prove` also checks the other environments:"
         yield from (f"  {each.proposal.environment or 'default'}: {_environment(each)}" for each in trials[1:])
+
+
+def _of_problems(trial: Trial) -> list[Omission]:
+    """What is missing from the sources whose problems have their own lines."""
+    told = {each.source for each in trial.proposal.entries if each.problem}
+    return [each for unit in trial.units if unit.listed_as in told for each in unit.omitted]
 
 
 def _postponed_lines(postponed: Sequence[Omission], trial: Trial) -> Iterator[str]:
@@ -92,14 +99,14 @@ def _unchecked_lines(trial: Trial, unread: Sequence[Omission]) -> Iterator[str]:
         count = counted(len(trial.invalid), "invalid object")
         yield f"{count}. Correct each, or add it to `exclude`. Until then, `prove` fails."
         yield "  The workflow fails only for newly invalid objects."
-    commands = [each for each in proposal.entries if each.problem and each.source.kind == COMMAND]
-    if broken := sum(bool(each.problem) for each in proposal.entries) - len(commands):
-        yield f"{counted(broken, 'source')} that cannot be read. Correct each, and then uncomment it."
-    if files := len(proposal.unreadable_files):
-        yield f"{counted(files, 'file')} that cannot be read. If you deploy one, fix it and take it off `exclude`."
-    if commands:
-        yield f"{counted(len(commands), 'command')}. Uncomment each, and add --run-commands."
-        yield "  The workflow then needs `run-commands`, and a step that installs the command's programs."
+    unreadable = [each for each in proposal.active if each.problem]
+    if broken := [each for each in unreadable if each.source.kind != COMMAND]:
+        yield f"{counted(len(broken), 'source')} that cannot be read. Correct or remove each. {_until_then(broken)}"
+    if commands := [each for each in unreadable if each.source.kind == COMMAND]:
+        yield f"{counted(len(commands), 'command')}. Add --run-commands. {_until_then(commands)}"
+        yield "  The workflow needs `run-commands`, and a step that installs the command's programs."
+    if refused := sum(each.is_refused for each in proposal.entries):
+        yield f"{counted(refused, 'source')} that the file cannot have. Correct each, and then uncomment it."
     if doubts := sum(bool(each.doubt) for each in proposal.entries):
         yield f"{counted(doubts, 'source')} that might not be deployed. Uncomment each that you deploy."
     if unread:
@@ -108,16 +115,20 @@ def _unchecked_lines(trial: Trial, unread: Sequence[Omission]) -> Iterator[str]:
         yield f"{jobs} {'Job or CronJob' if jobs == 1 else 'Jobs or CronJobs'}, as a Job does not have to run again."
 
 
+def _until_then(unreadable: Sequence[Entry]) -> str:
+    is_optional = all(each.source.is_optional for each in unreadable)
+    return "Until then, each report says so." if is_optional else "Until then, `prove` fails."
+
+
 def _environment(trial: Trial) -> str:
     """What will be checked in an environment that is not the default."""
     proposal = trial.proposal
-    parts = [
-        counted(trial.workloads, "workload") if trial.is_usable else "commented out, because nothing can be checked"
-    ]
+    parts = ["commented out, because it has no workload" if trial.is_empty else counted(trial.workloads, "workload")]
     if remote := sum(each.reason is Reason.REMOTE for each in trial.manifests.omitted):
         parts.append(counted(remote, "remote part"))
-    if problems := sum(bool(each.problem) for each in proposal.entries) + len(proposal.unreadable_files):
-        parts.append(f"{counted(problems, 'part')} left out (the file says why)")
+    if problems := [each for each in proposal.entries if each.problem]:
+        fails = any(each.is_active and not each.source.is_optional for each in problems)
+        parts.append(f"{counted(len(problems), 'source')} that cannot be read{', for which `prove` fails' * fails}")
     if trial.invalid:
         parts.append(f"{counted(len(trial.invalid), 'invalid object')}, for which `prove` fails")
     return "; ".join(parts)
@@ -125,7 +136,6 @@ def _environment(trial: Trial) -> str:
 
 def _problem_lines(proposal: Proposal) -> list[str]:
     problems = [(_title(each), each.problem) for each in proposal.entries if each.problem]
-    problems += ((f"file: {file}", problem) for file, problem in proposal.unreadable_files.items())
     lines = [f"{title}  {textwrap.shorten(why, MAX_REASON, placeholder=' ...')}" for title, why in problems]
     lines = limited(lines, MAX_PROBLEMS)
     if any(each.problem and each.source.kind == CHART for each in proposal.entries):

@@ -60,6 +60,7 @@ def _source(fields: Fields) -> DeclaredSource:
         place=fields.source,
         namespace=namespace or made_up,
         is_namespace_made_up=bool(made_up) and not namespace,
+        is_optional=fields.boolean("optional", default=False),
         release=fields.text("release", ""),
         repository=fields.text("repository", ""),
         version=fields.scalar_text("version") or "",

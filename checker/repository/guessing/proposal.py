@@ -1,12 +1,11 @@
-"""Turns a guess into the entries of a clusterproof.yaml. What is doubtful becomes an entry that is switched off."""
+"""Turns a guess into the entries of a clusterproof.yaml. What the guess skips becomes an entry that is switched off."""
 
 from __future__ import annotations
 
-import glob
 import os
 import shlex
 from collections import Counter
-from collections.abc import Collection, Iterator, Mapping, Sequence
+from collections.abc import Iterator, Mapping, Sequence
 from contextlib import closing
 from functools import cached_property
 from pathlib import Path
@@ -17,7 +16,7 @@ from attrs import Factory, evolve
 from clusterproof.checker.repository.deployed import Deployed
 from clusterproof.checker.repository.guessing.chart_values import Supplier
 from clusterproof.checker.repository.guessing.other_tools import TEMPLATE_ENGINE, Tool
-from clusterproof.checker.repository.guessing.reach import has_environment, has_gitops, may_run_pods
+from clusterproof.checker.repository.guessing.reach import has_gitops, may_run_pods
 from clusterproof.checker.repository.guessing.recipes import Recipe
 from clusterproof.checker.repository.guessing.search import Search
 from clusterproof.checker.repository.plain_files import TEMPLATE
@@ -52,7 +51,9 @@ class Entry:
     doubt: str = ""
     """Why it may not be deployed, or not like this. Then it is commented out."""
     problem: str = ""
-    """Why it cannot be read, in the words of a program or a file. Then it is commented out, too."""
+    """Why it cannot be read, in the words of a program or a file."""
+    is_refused: bool = False
+    """Whether a check file with it would be refused for that problem. Then it is commented out, too."""
     to_do: str = ""
     """What the user has to finish or confirm."""
     recipe: Recipe | None = None
@@ -65,7 +66,7 @@ class Entry:
     @property
     def is_active(self) -> bool:
         """Whether it is not commented out."""
-        return not (self.doubt or self.problem)
+        return not (self.doubt or self.is_refused)
 
     @property
     def name(self) -> str:
@@ -89,6 +90,7 @@ class Entry:
             text=self.name.strip(),
             namespace=self.fields.get("namespace") or self.fields.get("made_up_namespace", ""),
             is_namespace_made_up="made_up_namespace" in self.fields,
+            is_optional=self.fields.get("optional", False),
             values=self.fields.get("values", ()),
             assignments=self.fields.get("set", ()),
             place=Source(self.name, 1),
@@ -105,20 +107,13 @@ class Proposal:
     excluded: Sequence[str]
     recipes: Sequence[Recipe]
     """The repository's own commands that deploy something, the most likely first."""
-    guessed: Collection[Path] = ()
-    """The plain files and the folders of kustomizations of which nothing shows that they are deployed."""
-    unreadable_files: Mapping[str, str] = Factory(dict)
-    """The files that are excluded from otherwise readable sources, each with its problem."""
+    guess: Deployed
+    """What the commands read without a check file."""
 
     @property
     def active(self) -> list[Entry]:
         """The entries that are not commented out."""
         return [each for each in self.entries if each.is_active]
-
-    @property
-    def patterns(self) -> list[str]:
-        """All that stands under `exclude`."""
-        return [*self.excluded, *map(glob.escape, self.unreadable_files)]
 
 
 def proposal_for(folder: Path, settings: Settings) -> Proposal:
@@ -127,11 +122,10 @@ def proposal_for(folder: Path, settings: Settings) -> Proposal:
         search = Search.of(workspace)
         try:
             deployed = search.guess()
-            proposer = _Proposer(search, deployed)
-            entries, guessed = [*proposer.entries()], proposer.guessed()
+            entries = [*_Proposer(search, deployed).entries()]
         except ManifestError as error:  # the user can still write a command
-            deployed, guessed = Deployed(units=()), set()
-            entries = [Entry(fields={"path": "."}, problem=f"it {error.message}")]
+            deployed = Deployed(units=())
+            entries = [Entry(fields={"path": "."}, problem=f"it {error.message}", is_refused=True)]
         commands = [each for each in search.values.recipes if each.is_command]
         return Proposal(
             environment=deployed.environment or settings.environment,
@@ -139,7 +133,7 @@ def proposal_for(folder: Path, settings: Settings) -> Proposal:
             entries=entries,
             excluded=_excluded(deployed),
             recipes=sorted(commands, key=lambda each: (each.is_documentation, search.values.distance_of(each))),
-            guessed=guessed,
+            guess=deployed,
         )
 
 
@@ -166,19 +160,11 @@ class _Proposer:
             namespace = each.assumed_namespace if each.unit.kind == CHART else each.likely_namespace
             for entry in self._entries_of(each.unit, whole_folders=not (doubt or namespace)):
                 fields = {**entry.fields, **({"namespace": namespace} if namespace else {})}
-                yield evolve(entry, fields=fields, doubt=entry.doubt or doubt, is_question=bool(doubt))
+                to_do = f"Remove this source unless you deploy it: {doubt}." if doubt else ""
+                to_do = f"{to_do} {entry.to_do}".strip()  # it stays, because without the file its flaws fail the run
+                yield evolve(entry, fields=fields, to_do=to_do, is_question=bool(doubt))
         yield from self._commands()
         yield from self._skipped()
-
-    def guessed(self) -> set[Path]:
-        """The paths of the side units that no command, no environment and no answer of the user vouches for."""
-        found: set[Path] = set()
-        for root in (each for each in self._roots if each in self.deployed.doubtful and each.unit.path):
-            is_vouched_for = root.script or self._command_for(root.unit) or has_environment(root, self.search.tree)
-            if not (is_vouched_for or self._doubt(root)):  # one in doubt is only read if the user says so
-                candidate = self.search.read[root]
-                found.update(candidate.files if root.unit.kind == FILES else [candidate.path])
-        return found
 
     def _skipped(self) -> Iterator[Entry]:
         skipped = [each for each in self.deployed.skipped.items() if each[0].kind in (FILES, KUSTOMIZATION, CHART)]
@@ -217,14 +203,14 @@ class _Proposer:
         if root.script or not may_run_pods(root):  # without its budgets or classes, others would get wrong answers
             return ""
         if root.is_unreached and has_gitops(self.search.tree):  # a script is often for one part only
-            return "it might not be deployed. Flux or Argo CD deploys other sources, but nothing refers to this one"
+            return "Flux or Argo CD deploys other sources, but nothing refers to this one"
         main = next((each for each in self._weights if self._weights[each] > self._weights.total() / 2), None)
         if main is None or root not in self.deployed.doubtful or main.unit.path is None or root.unit.path is None:
             return ""
         is_near = len({self._relative(each).partition("/")[0] for each in (main.unit.path, root.unit.path)}) == 1
         if is_near or self._command_for(root.unit):
             return ""
-        return "it might not be deployed. Most workloads are in another top-level folder"
+        return "most workloads are in another top-level folder"
 
     def _command_for(self, unit: Unit) -> Recipe | None:
         """A command without variables that deploys a unit, also in a manual."""

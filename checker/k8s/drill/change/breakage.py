@@ -1,6 +1,8 @@
 """Hands all that fails `drill --from --fail-on breakage` to a check."""
 
+import shlex
 from collections.abc import Iterator, Sequence
+from math import ceil
 
 import attrs
 
@@ -9,6 +11,7 @@ from clusterproof.checker.k8s.drill.change.environments import Review, Scope
 from clusterproof.checker.k8s.drill.change.report import changed_objects
 from clusterproof.checker.k8s.drill.change.run import ChangeResult
 from clusterproof.checker.k8s.drill.change.unchecked import touched_unread
+from clusterproof.checker.k8s.drill.model.outcome import FOREVER
 from clusterproof.checker.k8s.drill.report.diagnostics import diagnostics_of
 from clusterproof.checker.k8s.drill.report.note_diagnostics import note_diagnostic
 from clusterproof.checker.k8s.drill.report.notes import note_answer
@@ -65,7 +68,7 @@ def _of_notes(found: ChangeResult, answers: Sequence[Answer]) -> Iterator[Break]
 def _of_cells(found: ChangeResult, answers: Sequence[Answer]) -> Iterator[Break]:
     """The outages, the events that do not end, and the missing answers."""
     for alert in alerts(each for each in answers if each.name == CHANGE.name):
-        yield _harm(of_applying(alert.first, found), alert.findings)
+        yield _harm(_with_acceptance(of_applying(alert.first, found), alert.first), alert.findings)
     others = [each for each in answers if each.name != CHANGE.name or each.state != "finding"]
     for (about, state), own in grouped(((each.about, each.state), each) for each in others).items():
         if state == "no answer":
@@ -75,6 +78,14 @@ def _of_cells(found: ChangeResult, answers: Sequence[Answer]) -> Iterator[Break]
             explained = diagnostics_of(found.result, own, is_joined=False) if state == "finding" else []
             plain = Diagnostic(level=Level.ERROR, code="harmful-change", title=own[0].text, place=own[0].place)
             yield from (_harm(each, own) for each in explained or [plain])
+
+
+def _with_acceptance(diagnostic: Diagnostic, outage: Answer) -> Diagnostic:
+    """An outage that ends may be the known price of a change."""
+    if outage.seconds == FOREVER:
+        return diagnostic
+    entry = shlex.quote(f"{outage.about}:{CHANGE.name}<={ceil(outage.seconds)}s")
+    return attrs.evolve(diagnostic, details=(*diagnostic.details, ("to accept", f"--accept {entry}")))
 
 
 def _harm(diagnostic: Diagnostic, findings: Sequence[Answer]) -> Break:
