@@ -8,7 +8,8 @@ inputs:
   args:
     description: >-
       What to run, such as "prove" or "drill --environment production --fetch"; "" to only install clusterproof for
-      later steps. Default: "drill -f ." with `compare` or a clusterproof.yaml, else only install
+      later steps. Default: "prove -f .", or "drill -f ." if `fail-on` or the key `fail_on` is set. Without `compare`
+      and without a clusterproof.yaml, the default only installs
     default: auto
   compare:
     description: >-
@@ -17,7 +18,7 @@ inputs:
     default: "false"
   fail-on:
     description: >-
-      "breakage" fails only for what needs no fault, and "outages" also for an outage after a fault.
+      For a drill, "breakage" fails only for what needs no fault, and "outages" also for an outage after a fault.
       Default: as clusterproof.yaml says, else "outages". It has no effect on `prove` and `check`
     default: ""
   run-commands:
@@ -138,16 +139,25 @@ runs:
         COMMENT: ${{ steps.base.outputs.comment }}
         NEWS: ${{ steps.base.outputs.news }}
       run: |
+        source "$RUNNER_TEMP/clusterproof/environment"
+        python="$RUNNER_TEMP/clusterproof/bin/python"
         if [ "$ARGS" = auto ]; then
           if [ "$COMPARE" != true ] && [ ! -e clusterproof.yaml ] && [ ! -e clusterproof.yml ]; then
-            echo "::notice::clusterproof is installed, and drills nothing: there is no clusterproof.yaml and no args."
+            echo "::notice::clusterproof is installed, and checks nothing: there is no clusterproof.yaml and no args."
             exit 0
           fi
           ARGS="drill -f ."
+          if [ -z "$FAIL_ON" ]; then
+            fail_on=$("$python" -P -c 'from clusterproof.checker.k8s.reading.check_file import own_fail_on as f; print(f())')
+            if [ -z "$fail_on" ]; then
+              ARGS="prove -f ."
+              echo "::warning::Without args, the action proves recovery, and no longer fails for an outage after a fault." \
+                "To fail for those, set fail-on: outages. Otherwise, set args: prove."
+            fi
+          fi
         fi
         if [ "$RUN_COMMANDS" = true ]; then ARGS="$ARGS --run-commands"; fi
-        source "$RUNNER_TEMP/clusterproof/environment"
-        exec "$RUNNER_TEMP/clusterproof/bin/python" -P -c '
+        exec "$python" -P -c '
         import os, shlex, sys
         from clusterproof.checker.cli import main
         try:

@@ -12,11 +12,10 @@ clusterproof:
     # In the checkout, the merge request could put a link in the place of the comment.
     - own=$(mktemp -d) code=0
     - clusterproof prove --from "$base" --news "$own/check.json" || code=$?
-    - clusterproof drill -f . --from "$base" --fail-on breakage --news "$own/drill.json" || code=$?
     - comment=$own/comment
     # It posts only if a finding is new, an answer is missing, or the change touches an unread part.
     - >-
-      clusterproof comment --check "$own/check.json" --drill "$own/drill.json" > "$comment"
+      clusterproof comment --check "$own/check.json" > "$comment"
       || curl --silent --show-error --fail --header "PRIVATE-TOKEN: $COMMENT_TOKEN" --data-urlencode "body@$comment"
       "$CI_API_V4_URL/projects/$CI_MERGE_REQUEST_PROJECT_ID/merge_requests/$CI_MERGE_REQUEST_IID/notes"
       || echo "The comment was not posted."

@@ -18,7 +18,7 @@ def run(options: argparse.Namespace) -> int:
     # The check comes first, because it has searched all orders of events with its fixes.
     runs = [_news_of(command, path) for command in ("check", "drill") for path in getattr(options, command)]
     if not runs:
-        raise UsageError("name the files of --news; write --check FILE --drill FILE")
+        raise UsageError("name the files of --news; write --check FILE, --drill FILE, or both")
     write_to_standard_output(merged_summary(runs).markdown())
     return HAS_NEWS if has_news(runs) else 0
 

@@ -126,7 +126,7 @@ def _sources(entries: Sequence[Entry]) -> Iterator[str]:
     """The active entries, all that a check file cannot have, and the first doubtful ones."""
     yield "sources:"
     for entry in (each for each in entries if each.is_active):
-        yield from _problem("TODO: Correct or remove this source. It cannot be read", entry)
+        yield from _problem("TODO: Correct or remove this source, which cannot be read", entry)
         yield from _advice(entry)
         yield from (f"  {line}" for line in _item(entry))
     for entry in (each for each in entries if each.is_refused):
