@@ -42,7 +42,7 @@ def pytest_addoption(parser: pytest.Parser) -> None:
         default=None,
         help="write the traces of refuted properties into this folder instead of pytest's cache",
     )
-    group.addoption("--clusterproof-environment", metavar="NAME", default="", help="the environment of check files")
+    group.addoption("--clusterproof-environment", metavar="NAME", default="", help="check only this environment")
     group.addoption("--clusterproof-fetch", action="store_true", help="download remote charts and bases")
     group.addoption("--clusterproof-run-commands", action="store_true", help="run the commands in check files")
 
