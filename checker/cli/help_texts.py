@@ -166,8 +166,7 @@ machine only. Ctrl-C ends it.
 COMMENT = """\
 example:
   clusterproof prove --from origin/main --news check.json
-  clusterproof drill --from origin/main --news drill.json
-  clusterproof comment --check check.json --drill drill.json
+  clusterproof comment --check check.json
 
 The comment is Markdown, and has each flaw once. A missing file counts as a missing answer.
 
