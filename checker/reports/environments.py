@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from collections.abc import Collection, Iterator, Mapping, Sequence
+from collections.abc import Collection, Iterator, Mapping
 from functools import partial
 from typing import TYPE_CHECKING, Any
 
@@ -45,7 +45,7 @@ def report_without_search(environment: str, breakage: Breakage, terminal: Termin
     """The report on an environment in which no workload was checked. Only what fails it has something to say."""
     conclusion = conclude(breakage.answers, breakage.gaps, Order.CHECK, [Reason.UNCHANGED])
     diagnostics = [*map(of_gap, breakage.gaps), *breakage.diagnostics]
-    headline = f"{conclusion.word}: in {environment}, {conclusion.reason.words}."
+    headline = _headline_of(environment, conclusion)
     items = [NewsItem(diagnostic=each, environments=(environment,)) for each in diagnostics]
     blocks = (check_block(each, terminal) for each in diagnostics)
     return Report(
@@ -111,10 +111,13 @@ class Environments:
     def _headline(self) -> str:
         shown = self.shown
         if len(shown) == 1:
-            return _headline_of(*shown.values())
+            return self._lines()[0]
         failing = [name for name, each in shown.items() if each.exit_code]
         count = f"{len(failing)} of " * bool(failing) + counted(len(shown), "environment")
         return f"{self.conclusion.word} in {count}: {listed(failing or shown, MAX_NAMES)}."
+
+    def _lines(self) -> list[str]:
+        return [each.headline or _headline_of(name, each.conclusion) for name, each in self.shown.items()]
 
     def _others(self) -> Iterator[str]:
         if untouched := [name for name in self.untouched if name not in self.shown]:
@@ -129,7 +132,7 @@ class Environments:
             first, *lines = next(iter(shown.values())).text.splitlines()
             return joined_sections([[first, *others, *lines]])
         top = [terminal.paint(word, word) + printable(self._headline()).removeprefix(word)]
-        top += (f"  {printable(_headline_of(each))}" for each in shown.values())
+        top += (f"  {printable(each)}" for each in self._lines())
         if is_whole or not all(each.comment for each in shown.values()):
             body = [[printable(f"== {name}"), *_without_exit_line(each)] for name, each in shown.items()]
             return joined_sections([[*top, *others], *body, [self.conclusion.exit_line()]])
@@ -162,7 +165,7 @@ class Environments:
         return Summary(
             headline=f"clusterproof {next(iter(self.reports.values())).command}: {self._headline()}",
             diagnostics=self._diagnostics(),
-            items=[Item("result", _headline_of(each)) for each in self.shown.values()],
+            items=[Item("result", each) for each in self._lines()],
             passages=self._passages(),
             footer=" ".join(self._others()),
         )
@@ -186,13 +189,13 @@ class Environments:
     def _document(self) -> Document:
         from clusterproof.checker.reports.files.html_environments import joined_document  # only --html needs it
 
-        remarks: Sequence[str] = [*map(_headline_of, self.shown.values())] if len(self.shown) > 1 else []
+        remarks = self._lines() if len(self.shown) > 1 else []
         first = next(iter(self.reports.values()))
         return joined_document(first, self.shown, self._headline(), " ".join([*remarks, *self._others()]))
 
 
-def _headline_of(report: Report) -> str:
-    return report.headline or report.text.partition("\n")[0]
+def _headline_of(environment: str, conclusion: Conclusion) -> str:
+    return f"{conclusion.word}: in {environment}, {conclusion.reason.words}."
 
 
 def _without_exit_line(report: Report) -> list[str]:

@@ -218,12 +218,16 @@ def test_only_a_new_bad_object_fails() -> None:
 
 
 @pytest.mark.slow
-def test_an_expired_acceptance_is_an_old_finding() -> None:
-    """Only the whole check fails, whether or not the group has changed."""
-    marks = said(accept="drain-is-not-blocked until 2020-01-01")
+@pytest.mark.parametrize("what", ["drain-is-not-blocked", "drain", "eviction-refused"])
+@pytest.mark.parametrize(("year", "code"), [(2020, 1), (2999, 0)])
+def test_an_expired_acceptance_fails(what: str, year: int, code: int) -> None:
+    """It does so whether or not the group has changed, and no other group is searched for it."""
+    marks = said(accept=f"{what} until {year}-01-01")
     old, new = [workload(marks=marks), BLOCKING], [workload("web", requests(cpu="100m"), marks=marks), BLOCKING]
 
-    assert (compared(old, old)[0], compared(old, new)[0], run_on("check --event=upgrade", *new).code) == (0, 0, 1)
+    shown = {"web": "REFUTED" if code else "unchanged", "cart": "unchanged"}
+    assert compared([*old, CART], [*old, CART]) == (code, shown)
+    assert compared(old, new)[0] == code
 
 
 @pytest.mark.slow

@@ -28,6 +28,7 @@ from clusterproof.checker.cli import main
 from clusterproof.checker.k8s.drill.change.judging import since_version
 from clusterproof.checker.k8s.drill.result import DrillResult
 from clusterproof.checker.k8s.recovery.searches import large_searches
+from clusterproof.checker.reports.conclusion.acceptance import Accepted
 from clusterproof.checker.reports.conclusion.answers import Answer
 
 pytestmark = pytest.mark.slow
@@ -128,10 +129,10 @@ def test_other_flaws_stay(commented: Commented) -> None:
 
 
 @pytest.mark.parametrize(
-    ("folder", "says"), [("k8s", ["(in staging, production)"]), ("b", ["warning", "(in production)"])]
+    ("folder", "says"), [("k8s", ["(in staging, production)"]), ("b", ["error", "(in production)"])]
 )
 def test_environments_are_named(commented: Commented, folder: str, says: list[str]) -> None:
-    """A flaw appears once with all its environments, also if the check has not covered them."""
+    """A flaw appears once with all its environments."""
     old = WEB | ENVIRONMENTS
     _, text = commented(old, old | {f"{folder}/budget.yaml": BLOCKING["k8s/budget.yaml"]})
 
@@ -141,7 +142,8 @@ def test_environments_are_named(commented: Commented, folder: str, says: list[st
 
 def test_an_environment_without_a_check_is_named(commented: Commented) -> None:
     """The comment names an environment until it has the news of its check."""
-    code, text = commented(WEB | ENVIRONMENTS, WEB | ENVIRONMENTS)
+    assert "production" not in commented(WEB | ENVIRONMENTS, WEB | ENVIRONMENTS)[1]
+    code, text = commented(WEB | ENVIRONMENTS, WEB | ENVIRONMENTS, "--environment=staging")
     assert (code, "production" in text) == (0, True)
 
     run_command("check", "--environment=production", "--event=all", "--from=../old", "--news=../second.json")
@@ -177,10 +179,10 @@ def test_an_excluded_file_is_no_news(commented: Commented, *, was_excluded: bool
 
 
 def test_a_new_image_is_no_news(commented: Commented) -> None:
-    """Old findings, an old question and an unread part that the change does not touch are no reason to post."""
+    """Old findings and an unread part that the change does not touch are no reason to post."""
 
     def version(image: str) -> Files:
-        web = app("web", {"image": image}, replicas=1, pod=mounts("data"))
+        web = app("web", {"image": image}, replicas=1, pod=mounts("data"), strategy={"type": "Recreate"})
         return {"k8s/web.yaml": as_text(web, disk())} | BLOCKING | release("1.0.0")
 
     assert commented(version("web:1"), version("web:2")) == (0, "**clusterproof: no new finding.**\n")
@@ -226,8 +228,8 @@ def test_an_undecided_cell_is_news(commented: Commented, tmp_path: Path, check_f
 def test_an_open_cell_of_a_passing_drill_is_news(commented: Commented, monkeypatch: pytest.MonkeyPatch) -> None:
     """A fault without an answer fails no drill with `--fail-on breakage`, but the comment names it."""
 
-    def with_open_cell(new: DrillResult, old: DrillResult) -> list[Answer]:
-        answers = since_version(new, old)
+    def with_open_cell(new: DrillResult, old: DrillResult, accepted: list[Accepted]) -> list[Answer]:
+        answers = since_version(new, old, accepted)
         return [evolve(each, state="no answer") if each.name == "worker-lost" else each for each in answers]
 
     monkeypatch.setattr("clusterproof.checker.k8s.drill.change.run.since_version", with_open_cell)
@@ -328,7 +330,7 @@ def test_users_text_stays_text(commented: Commented) -> None:
 @pytest.mark.parametrize(
     ("words", "says"),
     [
-        (["comment"], "write --check FILE --drill FILE"),
+        (["comment"], "write --check FILE, --drill FILE"),
         (["comment", "--check=other.json"], "other.json: this is no file of --news"),
         (["drill", "-f", "web.yaml", "--news=news.json"], "--news needs an earlier version"),
     ],

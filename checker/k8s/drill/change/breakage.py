@@ -2,6 +2,7 @@
 
 import shlex
 from collections.abc import Iterator, Sequence
+from collections.abc import Set as AbstractSet
 from math import ceil
 
 import attrs
@@ -20,6 +21,7 @@ from clusterproof.checker.k8s.events.catalogue import CHANGE
 from clusterproof.checker.k8s.mistakes.describing import Describer
 from clusterproof.checker.k8s.mistakes.notes import Severity
 from clusterproof.checker.k8s.mistakes.rule import rules_in
+from clusterproof.checker.k8s.mistakes.rules.changes import lost_name
 from clusterproof.checker.reports.conclusion.answers import Answer, alerts
 from clusterproof.checker.reports.conclusion.breakage import Break, Breakage
 from clusterproof.checker.reports.conclusion.reason import Reason
@@ -41,6 +43,8 @@ def breakage_of(environment: str, found: ChangeResult, scope: Scope) -> Breakage
     notes = [*_of_notes(found, wanted)]
     told = {answer.key for each in notes for answer in each.answers}
     cells = [*_of_cells(found, [each for each in wanted if each.key not in told])]
+    lacking = {name for e in notes if e.fails and e.diagnostic.code == lost_name.name for name in e.workloads}
+    cells = [each for each in cells if not _follows_from(lacking, each)]
     is_played = any(each.name == CHANGE.name and each.state in ("holds", "known") for each in answers)
     return Breakage(
         breaks=[*notes, *cells],
@@ -49,6 +53,12 @@ def breakage_of(environment: str, found: ChangeResult, scope: Scope) -> Breakage
         is_harmless=is_played and not wanted,
         data=changed_objects(found),
     )
+
+
+def _follows_from(lacking: AbstractSet[str], found: Break) -> bool:
+    """Whether it only says what a lost name does. lacking: the workloads for which one fails the run."""
+    never_ends = all(each.name == CHANGE.name and each.seconds == FOREVER for each in found.answers)
+    return never_ends and bool(found.workloads) and lacking >= {*found.workloads}
 
 
 def _needs_a_fault(answer: Answer) -> bool:

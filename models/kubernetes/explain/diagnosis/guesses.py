@@ -100,7 +100,8 @@ def _about_a_place(c: Cluster, name: ClaimId) -> str:
 
 def _about_a_binding(claim: ClaimScope) -> str:
     """It leaves out the name of the claim, so that all claims which compete for some volumes share one sentence."""
-    only = f"are assumed to get {some_of(claim.volumes)}, and no other volume."
+    gets = f"{some_of(claim.volumes)}, and no other volume" if claim.volumes else "only volumes of the manifests"
+    only = f"are assumed to get {gets}."
     if claim.guess is StorageGuess.NO_DEFAULT_CLASS:
         return (
             f"The claims without a class {only} If the cluster has a default StorageClass, "

@@ -88,7 +88,7 @@ def test_a_new_folder_is_all_added(root: Path, command: Callable[..., Any]) -> N
         (("-f", "k8s", "--from", "origin/main"), "git fetch origin main:refs/remotes/origin/main"),
         (("-f", "k8s", "--from=--output=x"), "there is no such file, folder or revision"),
         (("-f", "built.yaml", "--from", "main"), "git ignores built.yaml"),
-        (("--from", "main"), "add -f FOLDER"),
+        (("shop", "--from", "main"), "add -f FOLDER"),
         (("-f", "k8s", "--from", ""), "--from is empty"),
     ],
 )

@@ -44,12 +44,12 @@ def own_settings():
 
 
 @pytest.mark.slow
-def test_doubtful_units_are_commented_out(drill):
-    """The file drills the main part without any argument, and names the rest."""
-    assert written(SIDE) == {"sources": [{"path": "k8s/"}]}
-    assert "# - path: tools/load/load.yaml" in OWN.read_text()
+def test_skipped_units_are_commented_out(drill):
+    """The file has all that the guess reads, says what is doubtful, and names the rest."""
+    assert written(SIDE) == {"sources": [{"path": "k8s/"}, {"path": "tools/load/load.yaml"}]}
+    assert "# TODO: Remove this source unless you deploy it: most workloads" in OWN.read_text()
     assert "# Left out, because it seems to be a test or an example.\n  # - path: tests/a.yaml" in OWN.read_text()
-    assert "Read 4" in drill().said
+    assert "Read 5" in drill().said
 
 
 @pytest.mark.slow
@@ -137,16 +137,14 @@ def test_templates_alone_give_a_draft():
     ("name", "reason"),
     [("{{ .Values.name }}", "proxy/values.yaml:2: metadata.name"), ("{{ .Values.a.b }}", "helm: ")],
 )
-def test_a_chart_with_invalid_defaults_is_commented_out(drill, name, reason):
-    """The file has the reason, and the other sources are drilled."""
+def test_a_chart_with_invalid_defaults_stays(name, reason):
+    """The screen has the reason."""
     service = f"apiVersion: v1\nkind: Service\nmetadata:\n  name: {name}\n"
     printed = init({**chart("shop"), **chart("proxy", "proxy"), "proxy/templates/service.yaml": service})
     found = own_settings()
 
-    assert [each["chart"] for each in found["sources"]] == ["shop"]
-    assert f"# NOT CHECKED: with its default values: {reason}" in OWN.read_text()
-    assert f"chart: proxy  with its default values: {reason}" in printed
-    assert drill().code == 0
+    assert [each["chart"] for each in found["sources"]] == ["proxy", "shop"]
+    assert reason in printed
 
 
 @needs_helm
@@ -156,7 +154,7 @@ def test_values_of_a_script_are_not_called_defaults():
     broken = chart("proxy", "proxy") | {"proxy/templates/service.yaml": "{{ .Values.a.b }}"}
     written(chart("shop") | broken | {"deploy.sh": "helm upgrade a ./shop\nhelm upgrade b ./proxy --set a=1"})
 
-    assert "# NOT CHECKED: with these values" in OWN.read_text()
+    assert "cannot be read: with these values" in OWN.read_text()
 
 
 @needs_helm
@@ -195,7 +193,7 @@ def test_nothing_is_overwritten(capsys):
 @pytest.mark.parametrize("is_terminal", [True, False])
 def test_questions_need_a_terminal(monkeypatch, is_terminal):
     """The answers go into the file, and a wrong number is asked for again."""
-    monkeypatch.setattr(sys, "stdin", io.StringIO("y\nmany\n6\n3\ny\n"))
+    monkeypatch.setattr(sys, "stdin", io.StringIO("n\nmany\n6\n3\ny\n"))
     for stream in (sys.stdin, sys.stdout):
         monkeypatch.setattr(stream, "isatty", lambda: is_terminal)
     write(SIDE)
@@ -203,7 +201,7 @@ def test_questions_need_a_terminal(monkeypatch, is_terminal):
     assert main(["init"]) == 0
 
     found = own_settings()
-    assert ({"path": "tools/load/load.yaml"} in found["sources"]) is is_terminal
+    assert ({"path": "tools/load/load.yaml"} in found["sources"]) is not is_terminal
     assert found.get("scope") == ({"workers": 6, "zones": 3} if is_terminal else None)
     assert Path(".github").exists() is is_terminal
 
@@ -225,15 +223,15 @@ APPLICATION = custom(ARGO, "Application", "web", source={"repoURL": "", "path": 
         ),
     ],
 )
-def test_a_source_that_nothing_reaches_is_a_comment(files, deployers, is_unreached):
-    """That holds only beside Flux or Argo CD; a script's silence marks a guess, and switches nothing off."""
+def test_a_source_that_nothing_reaches_is_doubted(files, deployers, is_unreached):
+    """That holds only beside Flux or Argo CD; a script's silence only marks a guess."""
     write(files)
     units = read_folder(Path(), Settings()).units
     written({})
 
     assert {each.deployer.value for each in units} == deployers
     assert [each.unit.name for each in units if each.is_unreached] == (["k8s/demo-shop"] if is_unreached else [])
-    assert ("# - path: k8s/demo-shop" in OWN.read_text()) == ("argocd" in deployers)
+    assert ("nothing refers to" in OWN.read_text()) == ("argocd" in deployers)
 
 
 def test_no_file_is_written_without_a_source(capsys):

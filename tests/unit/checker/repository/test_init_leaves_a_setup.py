@@ -69,6 +69,18 @@ def workflow_codes(*more, is_fork=False, printed=""):
     return [each.code for each in runs]
 
 
+def answers_around_init(files):
+    """Return the exit code of `prove`, and whether it names an unread part, before and after `init`, and its screen."""
+
+    def answer():
+        ran = run_command("prove", "--try-fixes=off", *ONE_EVENT)
+        return ran.code, "not read" in ran.said
+
+    write(files)
+    before, screen = answer(), init({})
+    return before, answer(), screen
+
+
 def declared():
     """Return the content of the check file."""
     return yaml.safe_load(OWN.read_text())
@@ -100,44 +112,46 @@ def declared():
         ),
     ],
 )
-def test_a_source_that_cannot_be_rendered_is_commented_out(files, source, reason):
-    """The file and the screen have its reason, it is counted, and both commands pass on the rest."""
-    screen = init(MAIN | files)
-    comments = OWN.read_text().partition("# NOT CHECKED: ")[2].partition(f"# - {source}")
+@pytest.mark.parametrize("is_minor", [True, False])
+def test_a_source_that_cannot_be_rendered_stays(files, source, reason, is_minor):
+    """The file and the screen have its reason, and no report forgets it. It fails the run if it did so before."""
+    before, after, screen = answers_around_init(files | (MAIN if is_minor else {"k8s/web.yaml": workload("web", 2)}))
+    comments = OWN.read_text().partition("# TODO: Correct or remove")[2].partition(f"\n  - {source}")
 
     assert comments[1]
     assert reason in " ".join(comments[0].replace("#", "").split())
-    assert reason in screen.partition(f"cannot be read, so they are left out:\n  {source}")[2].splitlines()[0]
-    assert "3 workloads will be checked.\nNot checked:\n  1 " in screen
-    assert workflow_codes() == workflow_codes("--from", "HEAD") == [0, 0]
+    assert reason in screen.partition(f"These sources cannot be read:\n  {source}")[2].splitlines()[0]
+    assert before == after == (0 if "optional: true" in OWN.read_text() else 2, True)
+    assert ("Until then, `prove` fails" in screen) == bool(after[0])
+    assert workflow_codes("--from", "HEAD") == [after[0]]
 
 
 @pytest.mark.parametrize(
-    ("name", "text"),
+    "files",
     [
-        ("k8s/side/old[1].yaml", RETIRED),
-        ("k8s/side/old.yaml", "apiVersion: v1\nkind: Service\nmetadata: {name: ["),
-        ("k8s/template.yaml", workload("{{ name }}")),
+        {"k8s/side/old[1].yaml": RETIRED},
+        {"k8s/side/old.yaml": "apiVersion: v1\nkind: Service\nmetadata: {name: ["},
+        {"k8s/template.yaml": workload("{{ name }}")},
+        {"k8s/a/budget.yaml": budget(2), "k8s/budget.yaml": budget(1), "k8s/a/a.yaml": workload("a", 2)},
+        {"tools/load/all.yaml": f"{workload('load', 2)}---\n{budget(2).replace('web', 'load')}"},
     ],
-    ids=["retired", "no YAML", "template"],
+    ids=["retired", "no YAML", "template", "copy", "flaw in a doubtful folder"],
 )
-def test_only_the_bad_file_of_a_folder_is_left_out(name, text):
-    """It is excluded with its reason, and its neighbours are checked."""
-    screen = init(MAIN | {"k8s/side/side.yaml": workload("side", 2), name: text})
+def test_init_changes_no_answer(files):
+    """Neither a bad file nor a folder that may not be deployed is left out."""
+    before, after, _ = answers_around_init(MAIN | {"k8s/side/side.yaml": workload("side", 2)} | files)
 
-    assert (declared()["sources"], len(declared()["exclude"])) == ([{"path": "k8s/"}], 1)
-    assert "exclude:\n  # NOT CHECKED: " in OWN.read_text()
-    assert f"  file: {name}  " in screen
-    assert "4 workloads will be checked.\nNot checked:\n  1 file that cannot be read" in screen
-    assert workflow_codes() == [0, 0]
+    assert before == after != (0, False)
+    assert "exclude" not in declared()
 
 
-def test_a_retired_copy_does_not_displace_the_deployed_object():
-    """The copy that nothing deploys is left out, although its folder is read first."""
-    init(MAIN | {"k8s/a/budget.yaml": budget(2), "k8s/budget.yaml": budget(1), "k8s/a/a.yaml": workload("a", 2)})
+def test_no_file_hides_what_no_source_can_name(capsys):
+    """Terraform deploys most of this repository, so a file with the rest would pass."""
+    releases = "".join(f'resource "helm_release" "{each}" {{\n  chart = "{each}"\n}}\n' for each in "abc")
+    write({"k8s/web.yaml": workload("web", 2), "infra/main.tf": releases})
 
-    assert declared()["exclude"] == ["k8s/a/budget.yaml"]
-    assert workflow_codes() == [0, 0]
+    assert (run_command("prove", *ONE_EVENT).code, main(["init"]), OWN.exists()) == (2, 2, False)
+    assert "most of what is deployed cannot be read" in capsys.readouterr().err
 
 
 def test_no_budget_is_lost_with_an_invalid_neighbour():
@@ -165,10 +179,10 @@ def test_a_mistake_in_a_deployed_manifest_stays(files):
     assert "exclude" not in declared()
     assert "These objects are invalid. They are kept" in screen
     assert "Until then, `prove` fails" in screen
-    assert workflow_codes() == [2, 2]
-    assert workflow_codes("--from", "HEAD") == [0, 0]
+    assert workflow_codes() == [2]
+    assert workflow_codes("--from", "HEAD") == [0]
     write({"k8s/web.yaml": workload("web", "many")})
-    assert workflow_codes("--from", "HEAD") == [2, 2]
+    assert workflow_codes("--from", "HEAD") == [2]
 
 
 def test_what_argo_cd_cannot_render_stays_counted():
@@ -176,56 +190,49 @@ def test_what_argo_cd_cannot_render_stays_counted():
     files = {"root/a.yaml": argo("a", "apps/a") + argo("main", "k8s"), "apps/a/kustomization.yaml": "resources: [b]"}
 
     assert "Not checked:\n  1 Application that cannot be rendered" in init(MAIN | files)
-    assert workflow_codes(printed="1 part was not read") == [0, 0]
+    assert workflow_codes(printed="1 part was not read") == [0]
 
 
 def test_the_rule_holds_in_every_environment():
-    """One without anything to check is commented out as a whole."""
+    """One that cannot be read stays listed, and fails a change only if that touches it."""
     broken = "resources: [gone.yaml]"
     files = {f"envs/{name}/web/web.yaml": workload("web", 2) for name in ("prod", "staging")}
     files |= {f"envs/{name}/db/kustomization.yaml": broken for name in ("staging", "dev")}
     screen = init(files | {f"envs/{name}/db/db.yaml": "" for name in ("staging", "dev")})
 
-    assert [*declared()["environments"]] == ["prod", "staging"]
-    assert OWN.read_text().count("NOT CHECKED") == 2
-    assert "  staging: 1 workload; 1 part left out" in screen
-    assert "  dev: commented out, because nothing can be checked" in screen
-    assert workflow_codes() == workflow_codes("--from", "HEAD") == [0, 0, 0]
+    assert {*declared()["environments"]} == {"prod", "staging", "dev"}
+    assert OWN.read_text().count("TODO: Correct") == 2
+    assert "  dev: 0 workloads; 1 source that cannot be read, for which `prove` fails" in screen
+    assert (workflow_codes(), workflow_codes("--from", "HEAD")) == ([2], [0])
 
 
 @pytest.mark.parametrize(
-    ("own", "options"),
+    ("own", "args"),
     [
-        ("environments: {a: {sources: [envs/prod]}}", ["prove"]),
-        ("{sources: [envs/prod], faults: {crash-node: 1}}", ["check --event all"]),
-        ("{sources: [envs/prod], events: all, large_searches: search}", ["prove"]),
-        ("environments: {a: {sources: [empty]}, b: {sources: [envs/prod]}}", ["prove --environment=b"]),
-        (
-            "environments: {a: {sources: [envs/prod], events: all}, b: {sources: [{command: cat}]}}",
-            ["check --environment=a", "prove --environment=b"],
-        ),
-        ("events: all", ["check --environment=prod", "check --environment=staging"]),
+        ("environments: {a: {sources: [envs/prod]}, b: {sources: [envs/staging]}}", "prove -f ."),
+        ("{sources: [envs/prod], faults: {crash-node: 1}}", "prove -f . --event all"),
+        ("{sources: [envs/prod], properties: [replicas-converge]}", "prove -f ."),
+        ("{sources: [envs/prod], events: [zone-lost], faults: {crash-node: 1}}", "prove -f ."),
     ],
 )
-def test_each_environment_of_an_existing_file_is_checked(own, options):
-    """Only one that surely has no workload gets no step, and each keeps its own events and its full searches."""
-    files = {f"envs/{name}/web.yaml": workload("web", 2) for name in ("prod", "staging")}
-    init(files | {"empty/a.yaml": "{apiVersion: v1, kind: ConfigMap, metadata: {name: a}}", str(OWN): own})
+def test_an_existing_file_gets_one_step(own, args):
+    """It adds events only if the file names a question without any."""
+    init({f"envs/{name}/web.yaml": workload("web", 2) for name in ("prod", "staging")} | {str(OWN): own})
     steps = yaml.safe_load(WORKFLOW.read_text())["jobs"]["clusterproof"]["steps"]
 
-    assert [each["with"]["args"].replace(" -f .", "") for each in steps[1:-2]] == options
+    assert [each["with"]["args"] for each in steps[1:-1]] == [args]
 
 
 @pytest.mark.parametrize(
-    ("folders", "codes"),
+    ("folders", "code"),
     [
-        ({"renamed": "flawed", "b": "sound"}, [0, 0]),
-        ({"a": "flawed", "new": "sound"}, [0, 0]),
-        ({"new": "flawed", "a": "flawed"}, [1, 0]),
-        ({"b": "flawed", "a": "flawed"}, [1, 0]),
+        ({"renamed": "flawed", "b": "sound"}, 0),
+        ({"a": "flawed", "new": "sound"}, 0),
+        ({"new": "flawed", "a": "flawed"}, 1),
+        ({"b": "flawed", "a": "flawed"}, 1),
     ],
 )
-def test_environments_may_differ_from_those_of_the_base(folders, codes):
+def test_environments_may_differ_from_those_of_the_base(folders, code):
     """A new or a renamed default environment fails only for a flaw that it did not have before."""
     blocking = BUDGET.replace("{{ .Values.needed }}", "1").replace("{{ .Release.Name }}-db", "web")
     write({"sound/web.yaml": workload("web", 1), "flawed/web.yaml": workload("web", 1), "flawed/budget.yaml": blocking})
@@ -234,7 +241,7 @@ def test_environments_may_differ_from_those_of_the_base(folders, codes):
     environments = {name: {"sources": [each]} for name, each in folders.items()}
     init({str(OWN): yaml.safe_dump({"environments": environments}, sort_keys=False)})
 
-    assert workflow_codes("--from", "HEAD~")[:-1] == codes
+    assert workflow_codes("--from", "HEAD~") == [code]
 
 
 @pytest.mark.parametrize(
@@ -307,12 +314,12 @@ def test_remote_parts_are_fetched_except_for_forks(server):
     assert "3 workloads will be checked.\n  To include the workloads of 1 remote part" in screen
     assert "fork" not in screen
     write(release(server, 2))
-    assert workflow_codes("--from", "HEAD", is_fork=True, printed="1 part was not read") == [0, 0]
+    assert workflow_codes("--from", "HEAD", is_fork=True, printed="1 part was not read") == [0]
     assert server.requests == []
     assert (run_command(*suggested, *ONE_EVENT).code, workflow_codes("--from", "HEAD")[0]) == (1, 1)
     commit()
     write(release(server, 1))
-    assert (run_command(*suggested, *ONE_EVENT).code, workflow_codes("--from", "HEAD")) == (0, [0, 0])
+    assert (run_command(*suggested, *ONE_EVENT).code, workflow_codes("--from", "HEAD")) == (0, [0])
 
 
 @needs_helm
@@ -337,7 +344,7 @@ def test_a_source_that_only_needs_fetch_is_not_broken(server):
 
     assert {"kustomization": "k8s/store"} in declared()["sources"]
     assert "pull request from a fork" in screen
-    assert (workflow_codes(), workflow_codes(is_fork=True)) == ([0, 0], [2, 3])
+    assert (workflow_codes(), workflow_codes(is_fork=True)) == ([0], [2])
 
 
 @pytest.mark.parametrize(
