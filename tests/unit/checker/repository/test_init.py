@@ -116,6 +116,7 @@ def test_a_script_names_the_folder_beside_it():
 def test_no_template_is_switched_on(name):
     """A template that is valid YAML is only offered, whether or not it repeats a source."""
     files = {"k8s/web.yaml": workload("web"), "tofu/web.yaml.tftpl": workload(name).replace(":1", ":${tag}")}
+    files |= {"k8s/db.yaml": workload("db")}  # with as much unread as read, no file is written
 
     assert "invalid" not in init(files)
     assert own_settings()["sources"] == [{"path": "k8s/"}]

@@ -203,6 +203,7 @@ def test_the_rule_holds_in_every_environment():
     assert {*declared()["environments"]} == {"prod", "staging", "dev"}
     assert OWN.read_text().count("TODO: Correct") == 2
     assert "  dev: 0 workloads; 1 source that cannot be read, for which `prove` fails" in screen
+    commit()
     assert (workflow_codes(), workflow_codes("--from", "HEAD")) == ([2], [0])
 
 
