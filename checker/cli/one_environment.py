@@ -23,6 +23,7 @@ from clusterproof.checker.interrupts import immediate_interrupts
 from clusterproof.checker.reports.check_report import check_report
 from clusterproof.checker.reports.conclusion.breakage import Breakage
 from clusterproof.checker.reports.conclusion.expected import ExpectedFindings, expected_findings
+from clusterproof.checker.reports.files.destinations import check_destinations
 from clusterproof.checker.reports.report_files import Report
 from clusterproof.checker.reports.terminal.progress import ProgressLine
 from clusterproof.checker.request.errors import UsageError
@@ -71,6 +72,8 @@ class Prover:
         with closing(ProgressLine(started=options.began)) as progress:
             with immediate_interrupts():
                 request = completed_for_command(turn.expanded, options.target)
+                if turn.environment:  # it has further inputs, and folders of its own
+                    check_destinations(options, request)
                 address = ray_address_of(options, is_cluster=is_cluster(request))
                 prepared = self._prepared(turn, request, progress)
             result, subject, expected = _searched(prepared, check, options, address, progress)
