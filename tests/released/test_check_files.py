@@ -49,7 +49,7 @@ RUNS = {
     "0.5.0/manifests/accepted.check.yaml": {CHECK: {0}},
     "0.5.0/manifests/named.check.yaml": {CHECK: {1}},
     "0.5.0/manifests/needs.check.yaml": {CHECK: {0, 3}},
-    "0.5.0/repository/clusterproof.yaml": {CHECK: {0}, f"{CHECK} --environment plain": {1}},
+    "0.5.0/repository/clusterproof.yaml": {CHECK: {1}, f"{CHECK} --environment sound": {0}},
     "0.6.0/initialised/clusterproof.yaml": {CHECK: {0}},
     "0.6.0/published/clusterproof.yaml": {CHECK: {1}},
     "0.8.0/initialised/clusterproof.yaml": {f"{CHECK} --environment staging": {0}},

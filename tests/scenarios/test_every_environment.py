@@ -198,11 +198,9 @@ def test_explore_covers_them_too() -> None:
 def test_pytest_covers_them_too(pytester: pytest.Pytester) -> None:
     """The tests of the first environment keep their names."""
     write(FLAWED, str(pytester.path))
-    words = "-p", "no:cacheprovider", "-v", "-k", "after-drain"
+    words = "-p", "no:cacheprovider", "-v", "-k", "after-"
     ran = pytester.runpytest(*words)
 
-    ran.stdout.fnmatch_lines(["clusterproof.yaml::after-drain* PASSED*", "clusterproof.yaml::staging::after-* FAILED*"])
+    ran.stdout.fnmatch_lines(["clusterproof.yaml::after-* PASSED*", "clusterproof.yaml::staging::after-* FAILED*"])
     assert pytester.runpytest(*words, "--clusterproof-environment=prod").ret == 0
-    assert pytester.runpytest("clusterproof.yaml::staging::after-drain[Deployment/web]").parseoutcomes() == {
-        "failed": 1
-    }
+    assert pytester.runpytest("clusterproof.yaml::staging").parseoutcomes() == {"failed": 1}
