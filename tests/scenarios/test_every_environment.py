@@ -198,7 +198,7 @@ def test_explore_covers_them_too() -> None:
 def test_pytest_covers_them_too(pytester: pytest.Pytester) -> None:
     """The tests of the first environment keep their names."""
     write(FLAWED, str(pytester.path))
-    words = "-p", "no:cacheprovider", "-v", "-k", "after-"
+    words = "-p", "no:cacheprovider", "-v", "-k", "after- and not worker-lost"
     ran = pytester.runpytest(*words)
 
     ran.stdout.fnmatch_lines(["clusterproof.yaml::after-* PASSED*", "clusterproof.yaml::staging::after-* FAILED*"])

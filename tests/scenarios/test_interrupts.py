@@ -125,7 +125,7 @@ def test_a_finding_of_a_simulation_is_kept(press):
     assert (found.data["exit_code"], sorted(verdicts(found.data))) == (1, ["REFUTED", "UNDETERMINED"])
 
 
-@pytest.mark.parametrize("stage", ["k8s.recovery.proving.joined_cells", "cli.commands.check.check_report"])
+@pytest.mark.parametrize("stage", ["k8s.recovery.proving.joined_cells", "cli.one_environment.check_report"])
 def test_a_late_signal_loses_no_report(press, stage):
     """After the last search, Ctrl-C changes no verdict, and the files are written."""
     press(stage)
@@ -172,7 +172,7 @@ def test_half_a_trial_is_no_trial(press, monkeypatch):
 def test_the_page_gets_few_stories(press, monkeypatch):
     """Each story may need a system of its own, so the page says how many it lacks."""
     monkeypatch.setattr(html_report, "STORIES_AFTER_CTRL_C", 1)
-    press("cli.commands.check.check_report")
+    press("cli.one_environment.check_report")
     check("--event upgrade --try-fixes off --html out.html", *BLOCKED, budget("a", {"app": "a"}, minAvailable=1))
 
     assert "the steps of 1 counterexample, after Ctrl-C" in Path("out.html").read_text()

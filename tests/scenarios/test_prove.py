@@ -12,7 +12,7 @@ import pytest
 from support.harness.commands import Ran, run_command
 from support.kubernetes.builder import app, as_text, budget, quota, thing, with_metadata, workload
 
-from clusterproof.checker.cli.commands import check
+from clusterproof.checker.cli import one_environment
 from clusterproof.checker.request.errors import UsageError
 
 pytestmark = pytest.mark.usefixtures("in_empty_folder")
@@ -50,7 +50,7 @@ def request_for(monkeypatch):
         assert ran.err.splitlines()[-1] == "clusterproof: stopped"
         return seen.pop()
 
-    monkeypatch.setattr(check, "prepare_subject", stop)
+    monkeypatch.setattr(one_environment, "prepare_subject", stop)
     return requested
 
 
