@@ -175,7 +175,8 @@ def test_the_earlier_version_runs(option: str, fields: list[str]) -> None:
     """With --from, the update begins with the pods of the earlier version."""
     Path("old.yaml").write_text(as_text(workload(replicas=2)), encoding="utf-8")
 
-    fix = only_fix(f"{CHECK} {option}", workload(replicas=2, pod=apart()))
+    fixes = run_on(f"{CHECK} {option}", workload(replicas=2, pod=apart())).data["fixes"]
+    (fix,) = (each for each in fixes if "template" in fields_of(each))  # the rollout that it starts has its own
 
     assert (fix["effect"], fields_of(fix)) == ("proved", fields)
 

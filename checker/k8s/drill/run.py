@@ -131,7 +131,7 @@ class DrillPlan:
         by_name = with_questions(self.cluster, by_name, drill)
         complete = {row.name: row for row in self.cluster.unsimulated} | dict(by_name)
         shown = self.events if self.are_named else shown_events(self.events, complete.values())
-        failing = failing_replacements(player, runner)
+        failing = failing_replacements(player, runner) if simulated else {}
         facts = attrs.evolve(self.facts, events=self.events, rows=complete, evictions=found.evictions)
         drains = drains_asked_about(facts, player, runner)
         drain = drains[0] if drains and facts.present.named_nodes else None

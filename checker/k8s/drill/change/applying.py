@@ -14,6 +14,7 @@ from clusterproof.checker.k8s.drill.simulate.cluster import DrilledCluster
 from clusterproof.checker.k8s.events.catalogue import CHANGE
 from clusterproof.checker.k8s.events.script import UPDATED_KINDS, Transition, Wave
 from clusterproof.checker.k8s.mistakes.changes.comparison import Change, with_objects
+from clusterproof.checker.k8s.mistakes.changes.rollouts import has_new_template
 from clusterproof.groups import grouped
 from clusterproof.models.kubernetes import api
 from clusterproof.models.kubernetes.api.refs import Ref
@@ -87,7 +88,7 @@ def with_transition(plan: DrillPlan, old: DrillPlan, change: Change, held: Colle
     deleted = [ref for ref in workloads if ref in change.deleted and ref not in held]
     transition = Transition(
         running={str(ref): running[str(ref)] for ref in applied if str(ref) in running},
-        restarted=frozenset(str(ref) for ref in applied if change.changes(ref, "spec", "template")),
+        restarted=frozenset(str(ref) for ref in applied if has_new_template(change, ref)),
         config_maps=old.cluster.manifests.config_maps,
         waves=tuple(_waves(change, applied, [*deleted, *(ref for ref in recreated if str(ref) in running)])),
     )

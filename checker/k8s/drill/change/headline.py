@@ -11,6 +11,7 @@ from clusterproof.checker.k8s.drill.change.run import ChangeResult
 from clusterproof.checker.k8s.drill.model.outcome import FOREVER, Grade, Outcome, ServiceResult
 from clusterproof.checker.k8s.drill.report.words import short_names
 from clusterproof.checker.k8s.events.catalogue import CHANGE
+from clusterproof.checker.k8s.mistakes.changes.rollouts import has_new_template
 from clusterproof.checker.k8s.mistakes.wording import some_names
 from clusterproof.checker.reports.conclusion.answers import alerts, findings
 from clusterproof.checker.results.mistake import ORDER_CODES, VALIDATION_CODES
@@ -87,7 +88,7 @@ def _rollouts(found: ChangeResult, invalid: Collection[Ref]) -> Iterator[Rollout
     in_doubt = {Ref.to(each.new) for each in change.refused} | held_back(change, invalid)
     in_doubt |= {each.objects[0] for each in found.notes if each.rule == "lost-name" and not each.accepted}
     for ref in map(Ref.to, workloads_of(change.after)):
-        starts = change.changes(ref, "spec", "template") or ref in change.added or ref in change.replaced
+        starts = has_new_template(change, ref) or ref in change.added or ref in change.replaced
         rows = [row.own for row in found.result.rows if starts and str(ref) in row.workloads]
         if rows and ref not in in_doubt and failing.isdisjoint(row.name for row in rows):
             worst = max(rows, key=lambda row: row.outcomes[CHANGE.name].badness)

@@ -22,11 +22,11 @@ def rolled_out(change: Change) -> Iterator[str]:
     for workload in workloads_of(change.after):
         ref = Ref.to(workload)
         is_recreated = ref in change.replaced or recreated_by(workload)
-        if not is_recreated and (_has_new_template(change, ref) or _rolls_in_every_release(change, ref)):
+        if not is_recreated and (has_new_template(change, ref) or _rolls_in_every_release(change, ref)):
             yield full_name(workload)
 
 
-def _has_new_template(change: Change, ref: Ref) -> bool:
+def has_new_template(change: Change, ref: Ref) -> bool:
     """Writing out a default, such as `protocol: TCP`, changes nothing that the API server stores."""
     if not change.changes(ref, *_TEMPLATE):
         return False
