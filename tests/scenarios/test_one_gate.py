@@ -230,7 +230,7 @@ def user(name: str, **spec: object) -> Objects:
     ids=["one of two", "the only one", "named class"],
 )
 def test_a_deleted_volume_does_not_flip_the_guess(kept: Objects, deleted: Object) -> None:
-    """Alone, the new version is assumed to have a class that makes one. The trace keeps the old guess."""
+    """The check and its trace keep the old guess, although the new version alone passes."""
     assert run_on("prove --event=rollout", *kept).code == changed(kept, [*kept, deleted]).code == 0
     assert changed([*kept, deleted], kept, "--out=traces").code == 1
     assert "broken again" in run_command("replay", str(next(Path("traces").glob("*.json")))).out

@@ -114,7 +114,7 @@ def declared():
 )
 @pytest.mark.parametrize("is_minor", [True, False])
 def test_a_source_that_cannot_be_rendered_stays(files, source, reason, is_minor):
-    """The file and the screen have its reason, and no report forgets it. It fails the run if it did so before."""
+    """The file and the screen have its reason, and it fails the run exactly if it did so before."""
     before, after, screen = answers_around_init(files | (MAIN if is_minor else {"k8s/web.yaml": workload("web", 2)}))
     comments = OWN.read_text().partition("# TODO: Correct or remove")[2].partition(f"\n  - {source}")
 
