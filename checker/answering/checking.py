@@ -22,8 +22,9 @@ def check_subject(
     if subject.is_idle:
         result = CheckResult(engine=subject.request.engine, timing=subject.system.timing)
     else:
-        contradictions = subject.contradictions
+        contradictions, mistakes = subject.contradictions, subject.mistakes
         result, subject = procedure_for(subject.request).checked(subject, check, progress, machines)
         result = with_contradictions(result, contradictions)
-        subject = attrs.evolve(subject, contradictions=contradictions)  # a check by groups may prepare it again
+        # A check by groups may prepare it again.
+        subject = attrs.evolve(subject, contradictions=contradictions, mistakes=mistakes)
     return with_whole_bound(result, subject.max_seconds), subject

@@ -40,7 +40,8 @@ def divided(subject: Subject, part: Part) -> Subject:
     """The subject of one part. All parts together check everything, and the division depends on the subject only.
 
     Groups of objects are independent, so each belongs to one part. If there are more parts than groups, the properties
-    are divided, too. Then several parts begin with the same search, but no machine is without work.
+    are divided, too. Then several parts begin with the same search, but no machine is without work. The mistakes in
+    the manifests belong to the first part.
     """
     in_scope, others = _properties(subject)
     by_property = subject.system.recomputes or subject.system.sliced
@@ -54,7 +55,8 @@ def divided(subject: Subject, part: Part) -> Subject:
         subject = with_only_properties(subject, own[0][1])  # there are at least as many parts as searches
     kept = {group.request.group for group, _ in own if group is not None}
     facts = (("part", part.description), *subject.facts)
-    return attrs.evolve(_with_only_groups(subject, kept), part=part, facts=facts)
+    mistakes = subject.mistakes if part.number == 1 else subject.mistakes and ()
+    return attrs.evolve(_with_only_groups(subject, kept), part=part, facts=facts, mistakes=mistakes)
 
 
 def share_of_part(part: Part, sizes: Sequence[int], properties: Iterable[str]) -> tuple[list[int], Part]:

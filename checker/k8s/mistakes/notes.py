@@ -18,9 +18,9 @@ class Severity(Enum):
     """How much a note matters, the most first."""
 
     ERROR = "error"
-    """Certain harm. It fails the run like an outage."""
+    """Certain harm. It fails every command that judges the manifests, whatever the question."""
     MISTAKE = "mistake"
-    """Certainly not what the author meant. It fails a run only if it is new since a baseline."""
+    """Certainly not what the author meant. It fails only a drill, and only if it is new since a baseline."""
     WARNING = "warning"
     """A risk that the table does not show."""
     QUESTION = "question"
@@ -57,7 +57,9 @@ class Note:
     origin: Basis = Basis.READ
     """The weakest origin among its facts. An assumed error, mistake or warning becomes a question."""
     only_warns: bool = False
-    """Whether it is a mere warning, although the other notes of its rule are mistakes."""
+    """Whether it is a mere warning, although the other notes of its rule are errors or mistakes."""
+    does_harm: bool = False
+    """Whether it is an error, although the other notes of its rule are mere mistakes."""
     is_guess: bool = False
     """Whether only a likeness of names suggests it, so that it may change no exit code."""
     feared: str = ""

@@ -9,9 +9,9 @@ from clusterproof.checker.k8s.cluster.facts.dependencies.discovery import Depend
 from clusterproof.checker.k8s.cluster.facts.dependencies.hosts import Hosts
 from clusterproof.checker.k8s.cluster.facts.dependencies.infrastructure import needs_of_registries
 from clusterproof.checker.k8s.mistakes.describing import Describer, in_order
-from clusterproof.checker.k8s.mistakes.notes import Basis, Note, Severity
+from clusterproof.checker.k8s.mistakes.notes import Note, Severity
 from clusterproof.checker.k8s.mistakes.rule import ManifestFacts
-from clusterproof.checker.k8s.mistakes.rules.policies import blocked_address
+from clusterproof.checker.k8s.mistakes.rules.ports import other_port
 from clusterproof.checker.k8s.mistakes.rules.reading import missing_backend
 from clusterproof.checker.k8s.mistakes.rules.releases import missing_object
 from clusterproof.checker.k8s.mistakes.rules.services import never_answers, wrong_selector
@@ -19,16 +19,17 @@ from clusterproof.checker.k8s.mistakes.rules.table import OF_ONE_VERSION
 from clusterproof.checker.k8s.mistakes.unread import unread_in
 from clusterproof.checker.request.inputs import Inputs
 from clusterproof.checker.request.request import Request
-from clusterproof.checker.results.mistake import ORDER_CODES, START_CODES, VALIDATION_CODES, Consequence, Mistake
+from clusterproof.checker.results.mistake import Consequence, Mistake
 from clusterproof.models.kubernetes.api import Manifests
 from clusterproof.models.kubernetes.api.manifests import Selection, is_workload
-from clusterproof.models.kubernetes.api.refs import ADDRESS, PART, Ref
+from clusterproof.models.kubernetes.api.refs import ADDRESS, PART
 from clusterproof.models.kubernetes.api.status import PodStatus
 from clusterproof.models.kubernetes.manifests.backends import read_backends
 from clusterproof.models.kubernetes.manifests.kinds import CLUSTER_SCOPED
 from clusterproof.models.kubernetes.manifests.network_policies import NETWORK_POLICY
-from clusterproof.models.kubernetes.manifests.routes import Route, routes
 from clusterproof.models.kubernetes.setup.workloads import identity_of, template_of, workloads_of
+
+_ASKED_BY_CHECKS = (missing_backend.name, other_port.name)
 
 
 def mistakes_in(inputs: Inputs, request: Request) -> tuple[Mistake, ...]:
@@ -39,13 +40,14 @@ def mistakes_in(inputs: Inputs, request: Request) -> tuple[Mistake, ...]:
     facts = ManifestFacts(
         manifests=manifests,
         coverage=unread_in(manifests, inputs.folders),
+        kubernetes_version=inputs.topology.kubernetes_version,
         blocks=_blocks(manifests, dependencies),
         dependencies=dependencies,
     )
     selection = attrs.evolve(manifests.selection, namespace=request.namespace)
     describer = Describer(manifests)
     found = [
-        describer.mistake(rule, note, _consequence(note, facts))
+        describer.mistake(rule, note, _consequence(note))
         for rule in (wrong_selector, never_answers, *OF_ONE_VERSION)
         for note in _reported(rule.notes(facts), facts)
         if _is_asked_about(note, selection)
@@ -53,13 +55,20 @@ def mistakes_in(inputs: Inputs, request: Request) -> tuple[Mistake, ...]:
     return in_order(found)
 
 
+def certain_mistakes_in(inputs: Inputs, request: Request) -> tuple[Mistake, ...]:
+    """Those that fail a run whatever it asks. For a request about a group, only those about its objects."""
+    found = (each for each in mistakes_in(inputs, request) if each.consequence is Consequence.FAILS)
+    group = {*request.group}
+    return tuple(each for each in found if not group or not group.isdisjoint((each.objects[0], *each.workloads)))
+
+
 def _reported(notes: Iterable[Note], facts: ManifestFacts) -> Iterator[Note]:
-    """Only a drill asks questions, except those that -n answers, and those about a route that may be dead."""
+    """Only a drill asks questions, except those that -n answers, and those about requests that may all fail."""
     for note in notes:
         if note.rule == missing_backend.name and note.case == "unread":
             if not _is_named_after_unread_part(note, facts):
                 yield attrs.evolve(note, case="open")
-        elif note.severity is not Severity.QUESTION or "namespace" in note.data or note.rule == missing_backend.name:
+        elif note.severity is not Severity.QUESTION or "namespace" in note.data or note.rule in _ASKED_BY_CHECKS:
             yield note
 
 
@@ -106,36 +115,9 @@ def _dependencies(manifests: Manifests, request: Request) -> Dependencies:
     return find_dependencies(manifests, request, with_guesses=has_registry)
 
 
-def _consequence(note: Note, facts: ManifestFacts) -> Consequence:
-    """A check fails only for a refused object, pods that never start, or a Service or route that never answers."""
-    if note.rule in (*VALIDATION_CODES, *ORDER_CODES, *START_CODES):
-        return Consequence.WARNS if note.only_warns else Consequence.FAILS
-    if note.rule == missing_object.name:  # the user may create it by hand
-        return Consequence.WARNS if note.is_guess else Consequence.LIMITS
-    if note.rule == missing_backend.name:  # another release may have a missing Service, but cannot add a port
-        fails = note.case == "port" and any(_dead_routes(note, facts.manifests))
-    elif note.rule == blocked_address.name:  # policies add up, so an unread one may let the proxy in
-        fails = facts.absence_in(note.objects[1].namespace) is Basis.READ
-    else:  # each named case of these rules leaves a way for some requests to be answered
-        fails = note.rule in (wrong_selector.name, never_answers.name) and not note.case
-    return Consequence.FAILS if fails else Consequence.WARNS
-
-
-def _dead_routes(note: Note, manifests: Manifests) -> Iterator[Route]:
-    """The routes of a note on a missing port that get requests, and that no proxy is known to serve.
-
-    ingress-nginx also accepts the targetPort of a Service, and any port of an ExternalName.
-    Source: kubernetes/ingress-nginx, internal/ingress/controller/controller.go (serviceEndpoints)
-    """
-    services = {Ref.to(each): each for each in manifests.services}
-    for route in routes(manifests.written):
-        service = services.get(Ref("Service", route.service, route.namespace))
-        if (Ref.to(route.by), route.service) != (note.objects[0], note.objects[1].name) or service is None:
-            continue
-        if route.port != note.data["port"]:
-            continue
-        accepted = {None, *(name for each in service.ports for name in (each.port, each.name))}
-        if route.by.kind == "Ingress":
-            accepted.update(each.target_port for each in service.ports)
-        if route.gets_requests and service.type != "ExternalName" and route.port not in accepted:
-            yield route
+def _consequence(note: Note) -> Consequence:
+    """Only certain harm fails a check."""
+    if note.severity is Severity.ERROR:
+        return Consequence.FAILS
+    is_missing = note.rule == missing_object.name and not note.is_guess  # the user may create it by hand
+    return Consequence.LIMITS if is_missing else Consequence.WARNS

@@ -35,6 +35,8 @@ class ManifestFacts:
 
     manifests: Manifests
     coverage: Unread
+    kubernetes_version: str = ""
+    """Empty if no rule that runs needs it."""
     blocks: Sequence[Block] = ()
     dependencies: Dependencies = attrs.Factory(Dependencies)
     change: Change | None = None
@@ -87,6 +89,8 @@ class Rule(Generic[AnyFacts]):
         def severity(note: Note) -> Severity:
             if is_claim and note.origin is Basis.ASSUMED:
                 return Severity.QUESTION
+            if note.does_harm:
+                return Severity.ERROR
             return Severity.WARNING if note.only_warns else self.severity
 
         return [attrs.evolve(note, rule=self.name, severity=severity(note)) for note in self.find(facts)]

@@ -39,7 +39,7 @@ class Command:
 
 
 def _limit(fact: Fact, advice: str, *, voids: bool) -> Limit:
-    is_simulated = fact.kind in DRILL.honours and fact.kind is not FactKind.TINY_LIMIT  # of which it only warns
+    is_simulated = fact.kind in DRILL.honours and fact.kind is not FactKind.TINY_LIMIT  # which it reports as a mistake
     if voids and not is_simulated:  # the sentence of a declared fact recommends the drill
         return Limit(LimitKind.UNMODELLED_INPUT, str(fact.about), f"whether its pods {fact.assumed}")
     kind = LimitKind.DECLARED_FACT if voids else LimitKind.UNMODELLED_PROGRAM

@@ -14,29 +14,10 @@ from clusterproof.checker.k8s.cluster.workload_index import WorkloadIndex
 from clusterproof.checker.k8s.drill.rules.facts import Facts
 from clusterproof.checker.k8s.mistakes.notes import Basis, Note, note_on
 from clusterproof.checker.k8s.mistakes.rule import question, unchecked, warning
-from clusterproof.checker.k8s.mistakes.rules.ports import declared_by, undeclared_in
+from clusterproof.checker.k8s.mistakes.rules.ports import undeclared_in
 from clusterproof.models.kubernetes.api.refs import PART, Ref
 from clusterproof.models.kubernetes.explain.assumptions import undeclared_ports as asked_by_probes
 from clusterproof.models.kubernetes.setup.workloads import full_name, template_of, workloads_of
-
-
-@question(
-    "A Service leads to a port that its pods do not declare",
-    "{0:kind} {0:leads|lead} to port {port}, but {1} declares {declared}. "
-    "The drill assumes that something listens on {port}.",
-    "If nothing does, not even an injected sidecar, every request fails until you correct the targetPort.",
-)
-def other_port(facts: Facts) -> Iterator[Note]:
-    """The Service or the declaration is out of date, and nothing says which."""
-    for workload, each in undeclared_in(facts.manifests, PortGuess.MISMATCH):
-        yield note_on(
-            each.service,
-            Ref.to(workload),
-            origin=Basis.ASSUMED,
-            feared="never-answers",
-            port=each.port,
-            declared=declared_by(workload),
-        )
 
 
 @question(

@@ -24,7 +24,7 @@ from clusterproof.checker.k8s.cluster.appliers import Delivery, deliveries
 from clusterproof.checker.k8s.cluster.facts.installing import Installation
 from clusterproof.checker.k8s.cluster.facts.named_objects import named_by
 from clusterproof.checker.k8s.mistakes.notes import Note, note_on
-from clusterproof.checker.k8s.mistakes.rule import ManifestFacts, mistake
+from clusterproof.checker.k8s.mistakes.rule import ManifestFacts, error
 from clusterproof.checker.repository.deployed import Deployed
 from clusterproof.checker.repository.units import CHART, Rendered
 from clusterproof.groups import grouped
@@ -39,7 +39,7 @@ _WAITS = "{tool} waits for {0:kind}, which needs {1:kind}, but creates that only
 _OCCASIONS = {Operation.INSTALL: "an installation", Operation.UPGRADE: "this upgrade", Operation.SYNC: "a sync"}
 
 
-@mistake(
+@error(
     "An installation waits for an object that comes later",
     {
         "": "In {occasion}, " + _WAITS,

@@ -14,8 +14,8 @@ from clusterproof.checker.k8s.cluster.facts.ports import (
 )
 from clusterproof.checker.k8s.cluster.selecting import selected, services_by_workload
 from clusterproof.checker.k8s.cluster.workload_index import WorkloadIndex
-from clusterproof.checker.k8s.mistakes.notes import Note, note_on
-from clusterproof.checker.k8s.mistakes.rule import ManifestFacts, mistake, warning
+from clusterproof.checker.k8s.mistakes.notes import Basis, Note, note_on
+from clusterproof.checker.k8s.mistakes.rule import ManifestFacts, error, question, warning
 from clusterproof.models.kubernetes import api
 from clusterproof.models.kubernetes.api.refs import Ref
 from clusterproof.models.kubernetes.setup.workloads import Workload, full_name, template_of, workloads_of
@@ -49,7 +49,25 @@ def wide_selector(facts: ManifestFacts) -> Iterator[Note]:
         yield note_on(each.service, Ref.to(workload), port=each.port, declared=declared_by(workload))
 
 
-@mistake(
+@question(
+    "A Service leads to a port that its pods do not declare",
+    "{0:kind} {0:leads|lead} to port {port}, but {1} declares {declared}. Something is assumed to listen on {port}.",
+    "If nothing does, not even an injected sidecar, every request fails until you correct the targetPort.",
+)
+def other_port(facts: ManifestFacts) -> Iterator[Note]:
+    """The Service or the declaration is out of date, and nothing says which."""
+    for workload, each in undeclared_in(facts.manifests, PortGuess.MISMATCH):
+        yield note_on(
+            each.service,
+            Ref.to(workload),
+            origin=Basis.ASSUMED,
+            feared="never-answers",
+            port=each.port,
+            declared=declared_by(workload),
+        )
+
+
+@error(
     "Pods call a port that the Service does not have",
     {
         "": "The pods of {0:kind} cannot start or stay ready, because the {evidence} calls port {port} of {1:kind}, "

@@ -11,10 +11,11 @@ from clusterproof.checker.k8s.mistakes.annotations import ALSO_OF_PODS, KINDS, O
 from clusterproof.checker.k8s.mistakes.notes import Basis, Note, note_on
 from clusterproof.checker.k8s.mistakes.rule import ManifestFacts, mistake, warning
 from clusterproof.groups import grouped
+from clusterproof.models.kubernetes.api import Manifests
 from clusterproof.models.kubernetes.api.operators import LEADER, QUORUM
 from clusterproof.models.kubernetes.api.refs import PART, Ref
 from clusterproof.models.kubernetes.api.remarks import Flaw, Remark
-from clusterproof.models.kubernetes.manifests.routes import routes
+from clusterproof.models.kubernetes.manifests.routes import Route, routes
 
 QUOTED = "{text}"
 """The reader of manifests words its own warnings, because `check` prints them too."""
@@ -57,8 +58,8 @@ def missing_backend(facts: ManifestFacts) -> Iterator[Note]:
     for note in notes_of_remarks(facts, Flaw.MISSING_PORT):
         if Ref("Service", note.objects[1].name, note.objects[0].namespace) in made:  # only its main port is known
             yield evolve(note, case="operator", origin=Basis.ASSUMED)
-        else:
-            yield evolve(note, case="port")
+        else:  # another release may have a missing Service, but cannot add a port
+            yield evolve(note, case="port", does_harm=any(_dead_routes(note, facts.manifests)))
     backends = grouped(((Ref.to(e.by), e.service), e.namespace) for e in routes(facts.manifests.written))
     for found in notes_of_remarks(facts, Flaw.MISSING_SERVICE):
         route, name = found.objects[0], found.objects[1].name
@@ -70,6 +71,26 @@ def missing_backend(facts: ManifestFacts) -> Iterator[Note]:
             yield evolve(note, case="made up", origin=Basis.ASSUMED)
         elif all((e.kind, e.name) != ("Service", name) for e in facts.coverage.omitted):  # else that is reported
             yield _in_other_namespace(note, spaces) if is_open else evolve(note, case=case)
+
+
+def _dead_routes(note: Note, manifests: Manifests) -> Iterator[Route]:
+    """The routes of a note on a missing port that get requests, and that no proxy is known to serve.
+
+    ingress-nginx also accepts the targetPort of a Service, and any port of an ExternalName.
+    Source: kubernetes/ingress-nginx, internal/ingress/controller/controller.go (serviceEndpoints)
+    """
+    services = {Ref.to(each): each for each in manifests.services}
+    for route in routes(manifests.written):
+        service = services.get(Ref("Service", route.service, route.namespace))
+        if (Ref.to(route.by), route.service) != (note.objects[0], note.objects[1].name) or service is None:
+            continue
+        if route.port != note.data["port"]:
+            continue
+        accepted = {None, *(name for each in service.ports for name in (each.port, each.name))}
+        if route.by.kind == "Ingress":
+            accepted.update(each.target_port for each in service.ports)
+        if route.gets_requests and service.type != "ExternalName" and route.port not in accepted:
+            yield route
 
 
 def _in_other_namespace(note: Note, spaces: set[str]) -> Note:

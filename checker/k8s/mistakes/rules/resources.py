@@ -3,15 +3,17 @@
 import re
 from collections.abc import Iterator
 
+from attrs import evolve
+
 from clusterproof.checker.k8s.cluster.facts.resource_limits import DISK, unusable_limit
 from clusterproof.checker.k8s.mistakes.notes import Basis, Note, note_on
-from clusterproof.checker.k8s.mistakes.rule import ManifestFacts, mistake, warning
+from clusterproof.checker.k8s.mistakes.rule import ManifestFacts, error, mistake, warning
 from clusterproof.models.kubernetes.decisions.memory import is_killed_at_limit, memory_limit
 from clusterproof.models.kubernetes.explain.catalogue.resources import MEBIBYTE
-from clusterproof.models.kubernetes.setup.workloads import template_of, workloads_of
+from clusterproof.models.kubernetes.setup.workloads import Workload, identity_of, replicas_of, template_of, workloads_of
 
 
-@mistake(
+@error(
     "A limit within which no pod runs",
     {
         "memory": "The pods of {0} are killed again and again, because their memory limit is {limit} B.",
@@ -23,7 +25,18 @@ def tiny_limit(facts: ManifestFacts) -> Iterator[Note]:
     """The simulation runs such pods all the same."""
     for workload in workloads_of(facts.manifests):
         if found := unusable_limit(template_of(workload).spec):
-            yield note_on(workload, case=found[0], limit=found[1])
+            note = note_on(workload, case=found[0], limit=found[1])
+            yield evolve(note, only_warns=replicas_of(workload) == 0 or _may_get_other_limits(workload, facts))
+
+
+def _may_get_other_limits(workload: Workload, facts: ManifestFacts) -> bool:
+    """Whether a VerticalPodAutoscaler may replace its limits, or a dump shows that its pods are ready anyway."""
+    status = facts.manifests.status.workloads.get(identity_of(workload))
+    if status is not None and status.ready and not status.outdated:
+        return True
+    scalers = (each for each in facts.manifests.written if each.kind == "VerticalPodAutoscaler")
+    scaled = ((e.value("spec.targetRef.kind"), e.metadata.namespace, e.value("spec.targetRef.name")) for e in scalers)
+    return identity_of(workload) in scaled
 
 
 @mistake(

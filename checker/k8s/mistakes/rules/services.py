@@ -3,6 +3,8 @@
 from collections.abc import Iterator, Sequence
 from functools import partial
 
+from attrs import evolve
+
 from clusterproof.checker.k8s.cluster.facts.dependencies.dependency import service_name
 from clusterproof.checker.k8s.cluster.facts.injections import injection_marks, is_mutation
 from clusterproof.checker.k8s.cluster.facts.permissions import account_of, accounts_with, allows, pods_may_create
@@ -15,7 +17,7 @@ from clusterproof.checker.k8s.cluster.selecting import (
 )
 from clusterproof.checker.k8s.cluster.workload_index import WorkloadIndex
 from clusterproof.checker.k8s.mistakes.notes import Basis, Note, note_on
-from clusterproof.checker.k8s.mistakes.rule import ManifestFacts, mistake
+from clusterproof.checker.k8s.mistakes.rule import ManifestFacts, error
 from clusterproof.checker.results.codes import CODES
 from clusterproof.groups import grouped
 from clusterproof.models.kubernetes import api
@@ -65,7 +67,7 @@ _SERVICE_NAME = "kubernetes.io/service-name"
 _SELECTS = "It selects {wanted}, but the pods of {1:kind} have {labels}"
 
 
-@mistake(
+@error(
     CODES["wrong-selector"].summary,
     {
         "": "{0:kind} selects no pod, so it never answers. " + _SELECTS + ".",
@@ -90,14 +92,16 @@ def wrong_selector(facts: ManifestFacts) -> Iterator[Note]:
             # A mutation is expected to add a label, but not to replace one that the template has.
             may_be_added = labels.keys().isdisjoint(wrong) and may_change_new_pods(manifests)
             is_open = _may_mean_other_pods(service, facts) or may_be_added or may_label_pods(manifests, workload)
-            yield note(
+            found = note(
                 Ref.to(workload),
                 case="open" if is_open else "",
                 wanted=tuple(f"{key}={selector[key]}" for key in wrong),
                 labels=tuple(f"{key}={labels[key]}" if key in labels else f"no label {key}" for key in wrong),
             )
+            yield evolve(found, only_warns=is_open)
         elif absence is Basis.READ and not _has_operator(manifests, ref.namespace):
-            yield note(case="alone", wanted=",".join(f"{key}={value}" for key, value in selector.items()))
+            wanted = ",".join(f"{key}={value}" for key, value in selector.items())
+            yield evolve(note(case="alone", wanted=wanted), only_warns=True)
 
 
 def _may_mean_other_pods(service: api.Service, facts: ManifestFacts) -> bool:
@@ -156,7 +160,7 @@ def may_label_pods(manifests: api.Manifests, workload: Workload) -> bool:
 _NO_PORT = "no container of {workloads:kind} has a port named {names}"
 
 
-@mistake(
+@error(
     CODES["never-answers"].summary,
     {
         "": "{0:kind} never answers, because " + _NO_PORT + ".",
@@ -187,7 +191,7 @@ def never_answers(facts: ManifestFacts) -> Iterator[Note]:
             is_open = facts.absence_in(service.metadata.namespace) is Basis.ASSUMED or all(map(is_side_port, dead))
             case = "open" if is_open or any(may_get_sidecar(manifests, each) for each in behind) else ""
         if dead:
-            yield note_on(
+            note = note_on(
                 Ref.to(service),
                 source=_place(manifests, service, "spec.ports"),
                 case=case,
@@ -195,6 +199,7 @@ def never_answers(facts: ManifestFacts) -> Iterator[Note]:
                 ports=tuple(each.port for each in dead),
                 names=tuple(each.target_port for each in dead),
             )
+            yield evolve(note, only_warns=bool(case))  # each case leaves a way for some requests to be answered
 
 
 def dead_ports(service: api.Service, behind: Sequence[Workload]) -> list[api.ServicePort]:

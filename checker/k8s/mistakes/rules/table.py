@@ -4,6 +4,7 @@ from collections.abc import Sequence
 
 from clusterproof.checker.k8s.mistakes.rule import ManifestFacts, Rule, rules_in
 from clusterproof.checker.k8s.mistakes.rules import (
+    admission,
     certificates,
     cold_starts,
     deletions,
@@ -18,5 +19,16 @@ from clusterproof.checker.k8s.mistakes.rules import (
 )
 
 OF_ONE_VERSION: Sequence[Rule[ManifestFacts]] = rules_in(
-    certificates, selectors, policies, validation, reading, resources, releases, ports, cold_starts, order, deletions
+    certificates,
+    selectors,
+    policies,
+    validation,
+    reading,
+    resources,
+    releases,
+    ports,
+    cold_starts,
+    order,
+    deletions,
+    admission,
 )

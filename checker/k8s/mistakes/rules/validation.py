@@ -6,7 +6,7 @@ from attrs import evolve
 
 from clusterproof.checker.k8s.cluster.appliers import Delivery, deliveries
 from clusterproof.checker.k8s.mistakes.notes import Note
-from clusterproof.checker.k8s.mistakes.rule import ManifestFacts, mistake
+from clusterproof.checker.k8s.mistakes.rule import ManifestFacts, error
 from clusterproof.checker.k8s.mistakes.rules.reading import QUOTED, note_of_remark
 from clusterproof.models.kubernetes.api.remarks import Flaw
 
@@ -21,7 +21,7 @@ def _notes(facts: ManifestFacts, flaw: Flaw) -> Iterator[tuple[Note, Delivery | 
             yield evolve(note_of_remark(each), only_warns=not each.is_refused), ways.get(each.about)
 
 
-@mistake(
+@error(
     "Kubernetes does not know a field",
     QUOTED,
     {"": _CORRECT, "dropped": f"{_CORRECT} The tool that deploys the object may drop the field without an error."},
@@ -32,13 +32,13 @@ def unknown_field(facts: ManifestFacts) -> Iterator[Note]:
         yield evolve(note, case="dropped", only_warns=True) if way and way.may_drop_unknown_fields else note
 
 
-@mistake("A field is invalid or missing", QUOTED, "Correct the field, so that the API server accepts the object.")
+@error("A field is invalid or missing", QUOTED, "Correct the field, so that the API server accepts the object.")
 def invalid_field(facts: ManifestFacts) -> Iterator[Note]:
     """No tool gets such an object past the API server."""
     return (note for note, _ in _notes(facts, Flaw.INVALID_FIELD))
 
 
-@mistake(
+@error(
     "Kubernetes does not serve an API version",
     QUOTED,
     {
