@@ -25,6 +25,7 @@ from clusterproof.checker.k8s.drill.outcomes.player import Player
 from clusterproof.checker.k8s.drill.outcomes.replays import with_questions
 from clusterproof.checker.k8s.drill.planning import plan_of
 from clusterproof.checker.k8s.drill.report.answers import drill_answers
+from clusterproof.checker.k8s.drill.report.notes import note_answer
 from clusterproof.checker.k8s.drill.result import DrillResult
 from clusterproof.checker.k8s.drill.rules.events import drain_pace, known_image_risks, services_without_budget
 from clusterproof.checker.k8s.drill.rules.invented import disk_kind
@@ -175,8 +176,14 @@ class ChangePlan:
             if (each.rule, each.objects) not in repeated
             if each.rule != "missing-backend" or not _is_resolved(each, explained, self.change.after)
         ]
+        replaced = {note_answer(each).key for each in ordinary.notes} - {note_answer(each).key for each in notes}
+        answers = [each for each in answers if each.key not in replaced]
         result = plan.with_notes(attrs.evolve(result, answers=[*applied, *answers], notes=notes), own)
         new = new_notes(result.notes, self._known_notes(earlier))
+        failing = {each.key for each in findings(result.answers)}  # such as an old warning that has become certain
+        new += [
+            each for each in result.notes if each.is_failure and note_answer(each).key in failing and each not in new
+        ]
         asked = {(each.rule, each.objects) for each in new}
         set_off = disk_kind.notes(attrs.evolve(plan.facts, rows=played))  # an old question matters now
         new += (each for each in set_off if (each.rule, each.objects) not in asked)
