@@ -32,7 +32,7 @@ def searched_overlaps(
 ) -> Report:
     """Search, and write the files of `--out`. properties: the report for those that the user has named."""
     assert search.bounds.seconds is not None
-    earlier = read_baseline(options.baseline).for_folders(request.rendered.values()).findings
+    earlier = read_baseline(options.baseline).for_folders(request.rendered.values())
     with closing(ProgressLine(started=options.began)) as progress:
         plan = planned_overlaps(request)
         is_interrupted = properties is not None and properties.is_interrupted
@@ -46,13 +46,16 @@ def searched_overlaps(
         result = plan.run(effort)
     others = [*inputs_of(request), *map(Path, [*options.baseline, *destinations_of(options).values()])]
     how = Presentation(
-        expected=ExpectedFindings(accepted=plan.facts.accepted, earlier=earlier, baseline=options.baseline),
+        expected=ExpectedFindings(
+            accepted=plan.facts.accepted, earlier=earlier.findings, mistakes=earlier.mistakes, baseline=options.baseline
+        ),
         evidence=write_traces(result, Path(options.out), others) if options.out else Evidence(),
         terminal=Terminal.of(sys.stdout),
         command=command_of(asked, "explore", "--overlaps"),
         verbose=options.verbose,
         has_page=bool(options.html),
         is_strict=options.strict,
+        has_mistakes=properties is None,
     )
     report = overlaps_report(result, how)
     if properties is not None:

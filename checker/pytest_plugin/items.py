@@ -9,7 +9,11 @@ from typing import Any
 import pytest
 
 from clusterproof.checker.render.escape import printable
+from clusterproof.checker.render.short_names import ShortNames
 from clusterproof.checker.reports.conclusion.gaps import Gap
+from clusterproof.checker.reports.conclusion.mistakes import JudgedMistake
+from clusterproof.checker.results.mistake import Consequence
+from clusterproof.checker.testing.failures import mistake_text
 
 
 class FileItem(pytest.Item):
@@ -43,6 +47,27 @@ class GapItem(FileItem):
         if self.gap.fails:
             pytest.fail(printable(self.gap.text), pytrace=False)
         pytest.skip(printable(self.gap.text))
+
+
+def mistake_items(parent: pytest.File, mistakes: Iterable[JudgedMistake], names: ShortNames) -> Iterator[MistakeItem]:
+    """An item for each mistake whose harm is certain."""
+    for each in mistakes:
+        if each.mistake.consequence is Consequence.FAILS:
+            yield MistakeItem.from_parent(parent, name=printable(str(each.answer)), judged=each, names=names)
+
+
+class MistakeItem(FileItem):
+    """A mistake in the manifests that fails a check. It needs no search."""
+
+    def __init__(self, *, judged: JudgedMistake, names: ShortNames, **options: Any) -> None:
+        super().__init__(**options)
+        self.judged, self.names = judged, names
+
+    def runtest(self) -> None:
+        """Fail, unless the user accepts it."""
+        if not self.judged.fails:
+            pytest.xfail(self.judged.answer.note)
+        pytest.fail(mistake_text(self.judged, self.names), pytrace=False)
 
 
 class ConclusionItem(FileItem):

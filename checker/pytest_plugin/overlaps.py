@@ -13,9 +13,11 @@ from clusterproof.checker.k8s.overlaps.in_tests import report_for_tests
 from clusterproof.checker.k8s.overlaps.report.answers import gaps_of
 from clusterproof.checker.k8s.overlaps.report.screen import finding_lines
 from clusterproof.checker.k8s.overlaps.run import planned_overlaps
-from clusterproof.checker.pytest_plugin.items import FileItem, gap_items
+from clusterproof.checker.pytest_plugin.items import FileItem, gap_items, mistake_items
 from clusterproof.checker.render.escape import printable
+from clusterproof.checker.render.short_names import FULL_NAMES
 from clusterproof.checker.reports.conclusion.acceptance import OVERLAP
+from clusterproof.checker.reports.conclusion.mistakes import judged_mistakes
 from clusterproof.checker.reports.report_files import Report
 from clusterproof.checker.reports.terminal.layout import Terminal
 from clusterproof.checker.reports.words import from_here
@@ -28,6 +30,8 @@ def overlap_items(parent: pytest.File, request: Request, directory: Path | None)
     search = cache(lambda: report_for_tests(plan, directory))
     if request.drill is None and not request.properties:  # these have the same items
         yield from gap_items(parent, gaps_of(plan))
+    if request.drill is None and not (request.properties or request.events):
+        yield from mistake_items(parent, judged_mistakes(plan.mistakes, plan.facts.accepted), FULL_NAMES)
     for subject in plan.subjects:
         name = printable(f"{OVERLAP}[{subject}]")
         yield OverlapItem.from_parent(parent, name=name, subject=subject, search=search, directory=directory)

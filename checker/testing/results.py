@@ -9,7 +9,10 @@ from typing import Any, ParamSpec
 
 import attrs
 
+from clusterproof.checker.answering.preparing import with_mistakes
 from clusterproof.checker.check import complete
+from clusterproof.checker.reports.conclusion.mistakes import judged_mistakes
+from clusterproof.checker.request.request import Request
 from clusterproof.checker.request.subject import Subject
 from clusterproof.checker.results.result import CheckResult, PropertyResult
 from clusterproof.checker.results.verdict import Verdict
@@ -36,7 +39,9 @@ def _also_for_events(search: Callable[_Arguments, CheckResult]) -> Callable[_Arg
     @wraps(search)
     def extended(system: System[Any], **options: Any) -> CheckResult:
         source = _source_with_events(system, options)
-        return complete.check_system(system, **options) if source is None else _checked(source, options)
+        if source is None:
+            return _with_mistakes_of(system, complete.check_system(system, **options))
+        return _checked(source, options)
 
     return extended  # type: ignore[return-value]  # `wraps` gives it the signature
 
@@ -74,14 +79,22 @@ def explore_system(system: System[Any], **options: Any) -> CheckResult:
     from clusterproof.checker.testing.in_tests import explore_source
 
     if (source := _source_with_events(system, options)) is None:
-        return explore.explore_system(system, **options)
+        return _with_mistakes_of(system, explore.explore_system(system, **options))
     properties, bounds = options.pop("properties", None), options.pop("bounds", None)
     return _with_mistakes(*explore_source(source, properties, OneSearch(bounds=bounds or Bounds(), **options)))
 
 
+def _with_mistakes_of(system: System[Any], result: CheckResult) -> CheckResult:
+    """The same for the search of a whole system, which may be a cluster."""
+    if (source := source_of(system)) is None or source.inputs is None:
+        return result
+    subject = Subject(title="", request=Request(), system=system, made_from=(source.inputs, source.request))
+    return _with_mistakes(result, with_mistakes(subject))
+
+
 def _with_mistakes(result: CheckResult, subject: Subject) -> CheckResult:
     """The result with each mistake that would fail a test as a refuted property, because its caller sees no report."""
-    judged = expected_in_tests(subject).judge(result, subject).mistakes
+    judged = judged_mistakes(subject.mistakes or (), expected_in_tests(subject).accepted)
     refuted = (
         PropertyResult(name=one.code, kind="always", object_name=one.about, verdict=Verdict.REFUTED, reason=one.text)
         for one in (each.mistake for each in judged if each.fails)

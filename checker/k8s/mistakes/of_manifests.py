@@ -44,8 +44,13 @@ def mistakes_in(inputs: Inputs, request: Request) -> tuple[Mistake, ...]:
         blocks=_blocks(manifests, dependencies),
         dependencies=dependencies,
     )
-    selection = attrs.evolve(manifests.selection, namespace=request.namespace)
-    describer = Describer(manifests)
+    return mistakes_among(facts, request)
+
+
+def mistakes_among(facts: ManifestFacts, request: Request) -> tuple[Mistake, ...]:
+    """The same for the facts that a command has already."""
+    selection = attrs.evolve(facts.manifests.selection, namespace=request.namespace)
+    describer = Describer(facts.manifests)
     found = [
         describer.mistake(rule, note, _consequence(note))
         for rule in (wrong_selector, never_answers, *OF_ONE_VERSION)
@@ -53,13 +58,6 @@ def mistakes_in(inputs: Inputs, request: Request) -> tuple[Mistake, ...]:
         if _is_asked_about(note, selection)
     ]
     return in_order(found)
-
-
-def certain_mistakes_in(inputs: Inputs, request: Request) -> tuple[Mistake, ...]:
-    """Those that fail a run whatever it asks. For a request about a group, only those about its objects."""
-    found = (each for each in mistakes_in(inputs, request) if each.consequence is Consequence.FAILS)
-    group = {*request.group}
-    return tuple(each for each in found if not group or not group.isdisjoint((each.objects[0], *each.workloads)))
 
 
 def _reported(notes: Iterable[Note], facts: ManifestFacts) -> Iterator[Note]:

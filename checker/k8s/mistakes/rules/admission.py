@@ -24,7 +24,7 @@ from clusterproof.models.kubernetes.decisions import resource_quota
 from clusterproof.models.kubernetes.decisions.admission.pod_creation import PodOrigin, create_pod
 from clusterproof.models.kubernetes.decisions.admission.surroundings import Surroundings
 from clusterproof.models.kubernetes.manifests.hooks import Operation, is_created
-from clusterproof.models.kubernetes.setup.workloads import Workload, full_name, replicas_of, workloads_of
+from clusterproof.models.kubernetes.setup.workloads import Workload, full_name, identity_of, replicas_of, workloads_of
 
 _CALLS = "The webhook {1} of {0:kind} calls port {port} of {2:kind}, "
 _EFFECT = (
@@ -42,7 +42,7 @@ _MATCHING = "the requests that it matches"
         "idle": _CALLS + "but {workloads:kind} {workloads:has|have} no replicas." + _EFFECT,
     },
     {
-        "port": "Set clientConfig.service.port to a port of the Service, and not to one of its pods. The default is 443.",
+        "port": "Set clientConfig.service.port to a port of the Service, and not of its pods. The default is 443.",
         "name": "Set targetPort to the name or the number of a container port.",
         "idle": "Run a replica, or remove the webhook.",
     },
@@ -78,11 +78,7 @@ def _without_answer(note: Note, service: api.Service, behind: Sequence[Workload]
         ports = tuple(dict.fromkeys(each.port for each in service.ports)) or "no ports"
         return evolve(note, case="port", data={**note.data, "ports": ports})
     has_others = str(Ref.to(service)) in with_written_endpoints(manifests) or ready_pods(service, manifests.status.pods)
-    if (
-        not behind
-        or has_others
-        or any(each.made_by for each in manifests.written if Ref.to(each) in map(Ref.to, behind))
-    ):
+    if not behind or has_others or any(identity_of(each) in manifests.made for each in behind):
         return None
     data = {**note.data, "workloads": tuple(map(Ref.to, behind))}
     if facts.absence_in(service.metadata.namespace) is Basis.ASSUMED:

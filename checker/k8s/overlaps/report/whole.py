@@ -17,12 +17,15 @@ from clusterproof.checker.reports.conclusion.answers import Answer, findings
 from clusterproof.checker.reports.conclusion.deciding import Order, conclude
 from clusterproof.checker.reports.conclusion.expected import ExpectedFindings
 from clusterproof.checker.reports.conclusion.gaps import Gap
+from clusterproof.checker.reports.conclusion.mistakes import judged_mistakes
 from clusterproof.checker.reports.conclusion.reason import Reason
+from clusterproof.checker.reports.diagnostics.diagnostic import check_block
+from clusterproof.checker.reports.diagnostics.of_checks import of_mistake
 from clusterproof.checker.reports.files.destinations import inputs_of
 from clusterproof.checker.reports.files.evidence_files import Evidence
 from clusterproof.checker.reports.files.html_report import check_document
 from clusterproof.checker.reports.report_files import Report
-from clusterproof.checker.reports.terminal.layout import Terminal
+from clusterproof.checker.reports.terminal.layout import Terminal, joined_sections
 from clusterproof.data_classes import frozen
 from clusterproof.wording import counted, limited
 
@@ -41,30 +44,36 @@ class Presentation:
     has_page: bool = False
     """Whether the run writes an HTML page."""
     is_strict: bool = False
+    has_mistakes: bool = True
+    """False if the search for named properties reports the mistakes in the manifests."""
 
 
 def overlaps_report(result: OverlapResult, how: Presentation) -> Report:
     """The report. Its text lacks the line with the exit code, because a search for properties may follow."""
     plan = result.plan
-    answers = how.expected.marked(answers_of(result))
+    mistakes = judged_mistakes(plan.mistakes if how.has_mistakes else (), how.expected.accepted, how.expected.mistakes)
+    answers = [*(each.counted for each in mistakes), *how.expected.marked(answers_of(result))]
     gaps = gaps_of(plan, is_strict=how.is_strict)
     if result.effort.runner.interrupted:
         gaps.insert(0, Gap(kind="interrupted", text="The search was interrupted."))
     shown = [each for each in result.findings if findings(how.expected.marked(finding_answers(each, plan)))]
     text = screen(result, shown, _last_rows(answers, gaps, how), how.terminal, verbose=how.verbose)
+    if errors := [check_block(of_mistake(each), how.terminal) for each in mistakes if each.fails]:
+        text = f"{joined_sections(errors)}\n{text}"
     if changes := how.expected.changes(answers, complete=False):
         text = f"{changes.text(how.terminal, is_whole=True)}\n{text}"
     # What one event alone stops is a finding of the drill, so a search with only such answers passes.
     conclusion = conclude(
         answers, gaps, Order.DRILL, [Reason.NOT_WRITTEN if how.evidence.has_failed else Reason.NONE_FOUND]
     )
+    listed = {"mistakes": [each.to_json() for each in mistakes]} if mistakes else {}
     return Report(
         command="explore",
         result=result,
         answers=answers,
         conclusion=conclusion,
         text=text,
-        data=lambda: {"overlaps": overlaps_json(result)},
+        data=lambda: {"overlaps": overlaps_json(result)} | listed,
         gaps=gaps,
         inputs=inputs_of(plan.facts.request),
         document=lambda: overlaps_document(result, answers, how.command, conclusion.grade),
@@ -78,7 +87,7 @@ def _last_rows(answers: Sequence[Answer], gaps: Sequence[Gap], how: Presentation
     files = how.evidence.files
     if files:
         yield "wrote", [f"{counted(len(files), 'file')} to {files[0].parent}"]
-    elif how.command and findings(answers):
+    elif how.command and any(each.event for each in findings(answers)):
         offer = "add --out DIR for the traces" if how.has_page else "add --out DIR or --html FILE for a picture"
         yield "next", [offer if how.verbose else f"{offer}, or -v for every step"]
     yield "", [how.evidence.message, how.evidence.warning]
