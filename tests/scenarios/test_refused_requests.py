@@ -193,8 +193,34 @@ def test_no_node_lifts_a_quota(on_three_nodes: list[str], pods: int, code: int) 
     assert all("autoscaler's maximum" in each["title"] for each in ran.data["diagnostics"] if each["level"] == "error")
 
 
+def label_the_nodes(labels: Object) -> None:
+    """Give the user's nodes some labels."""
+    size = {"cpu": "4", "memory": "16Gi", "pods": "110"}
+    Path("nodes.yaml").write_text(as_text(*(node(f"n{number}", labels, size) for number in range(3))))
+
+
+@pytest.mark.parametrize("event", ["rollout", "worker-lost"])
+@pytest.mark.parametrize(("largest", "code"), [(3, 1), (2, 0), (4, 0)], ids=["fills them", "leaves one", "never runs"])
+def test_a_hang_at_the_maximum_refutes_if_that_size_runs(
+    on_three_nodes: list[str], event: str, largest: int, code: int
+) -> None:
+    """Nothing adds a node to these."""
+    web, _ = ONE_ON_EACH_NODE
+
+    assert run_on([*on_three_nodes, f"--event={event}", "--try-fixes=off"], web, autoscaler(2, largest)).code == code
+
+
+@pytest.mark.parametrize(("event", "code"), [("drain", 0), ("rollout", 1)])
+def test_a_provider_adds_a_node_only_for_a_drain(on_three_nodes: list[str], event: str, code: int) -> None:
+    """So a rollout at the maximum still hangs on GKE."""
+    label_the_nodes({"cloud.google.com/gke-nodepool": "main"})
+
+    assert run_on([*on_three_nodes, f"--event={event}", "--try-fixes=off"], *ONE_ON_EACH_NODE).code == code
+
+
 def test_a_further_node_may_help_a_pending_pod(on_three_nodes: list[str]) -> None:
-    """That failure stays a caveat, and the answer about a lost worker names it."""
+    """With Karpenter, that failure stays a caveat, and the answer about a lost worker names it."""
+    label_the_nodes({"karpenter.sh/nodepool": "main"})
     ran = run_on([*on_three_nodes, "--event=worker-lost", "--try-fixes=off"], *ONE_ON_EACH_NODE)
 
     assert (ran.code, [each["code"] for each in ran.cells[WEB, "worker-lost"]["limits"]]) == (0, ["largest-size"])

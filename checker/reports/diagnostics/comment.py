@@ -35,7 +35,7 @@ class Item:
     """One difference or finding."""
 
     label: str
-    """One short word, such as `new`."""
+    """A word or two, such as `new`."""
     text: str
     advice: str = ""
     """The place, and what to do there."""
@@ -66,13 +66,14 @@ class Summary:
 
     def text(self, terminal: Terminal, *, is_whole: bool = False) -> str:
         """The lines for a terminal. is_whole: with all items."""
+        column = max([COLUMN, *(len(each.label) + 4 for each in self.items if " " in each.label)])
 
         def lines(blocks: int, count: int) -> list[str]:
             rows = (
                 line
                 for each in _first_items(self.items, count, "more; -v shows all")
                 for label, text in ((each.label, each.text), ("", each.advice))
-                for line in (terminal.rows([(label, [text])], COLUMN))
+                for line in (terminal.rows([(label, [text])], column))
             )
             top = [line for each in (self.headline, self.unchecked, self.context) for line in terminal.paragraph(each)]
             found = self._diagnostic_lines(terminal, blocks, count, None if is_whole else MAX_TEXT_LINES)

@@ -46,10 +46,10 @@ def test_the_setting_answers_for_a_storage_class(kind: str, code: int) -> None:
 
 
 def test_a_tiny_limit_is_not_left_to_the_drill(tmp_path, capsys) -> None:
-    """The drill only warns of it, so `check` does not recommend the drill."""
+    """The drill does not simulate it either, so `check` does not recommend the drill."""
     (tmp_path / "all.yaml").write_text(app("web", {"resources": {"limits": {"memory": 512}}}))
 
-    assert main(["check", "-f", str(tmp_path / "all.yaml"), "--event=rollout", "--cores=1"]) == 3
+    assert main(["check", "-f", str(tmp_path / "all.yaml"), "--event=rollout", "--cores=1"]) == 1
     assert "this check does not cover whether its pods run" in " ".join(capsys.readouterr().out.split())
 
 

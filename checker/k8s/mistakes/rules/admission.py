@@ -96,6 +96,7 @@ def _without_answer(note: Note, service: api.Service, behind: Sequence[Workload]
     return None
 
 
+_ADMIT = "Change {0:kind} so that it is admitted, or change {1:kind}."
 _NEVER_RUNS = "{0:kind} never runs, because {1:kind} refuses it: {why}."
 
 
@@ -106,7 +107,7 @@ _NEVER_RUNS = "{0:kind} never runs, because {1:kind} refuses it: {why}."
         "invalid": "{0:kind} never runs, because the API server refuses its pods: {why}.",
         "open": _NEVER_RUNS + " That holds unless a webhook, an exemption or something that was not read prevents it.",
     },
-    {"": "Change {0:kind} so that it is admitted, or change {1:kind}.", "invalid": "Correct its pod template."},
+    {"": _ADMIT, "open": _ADMIT, "invalid": "Correct its pod template."},
 )
 def refused_job(facts: ManifestFacts) -> Iterator[Note]:
     """A Job need not recover from events, so no search asks whether it gets a pod. The same goes for a CronJob."""

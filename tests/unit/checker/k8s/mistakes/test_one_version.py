@@ -147,7 +147,7 @@ PAIRS: dict[str, tuple[str, Objects, Objects]] = {
         [workload("web", {"resources": {"requests": {"cpu": "1"}}}), autoscaler()],
     ),
     "an expired certificate": (
-        "warns certificate-expired",
+        "fails certificate-expired",
         [WEB, service(), *dumps.tls("web", "shop.example.com", 3650 * dumps.DAY)],
         [WEB, service(), *dumps.tls("web", "shop.example.com", -7300 * dumps.DAY)],
     ),
