@@ -65,9 +65,9 @@ def test_an_unhealthy_workload_has_no_answer() -> None:
 
 
 def test_a_service_with_a_wrong_selector_has_no_answer() -> None:
-    """It belongs to no application, and is named all the same."""
+    """It belongs to no application, and is named all the same. The mistake fails the run."""
     ran = explored(as_text(workload(), service(selector={"app": "wbe"})), "--html=page.html")
-    assert (ran.code, len(ran.data["overlaps"]["not_tried"])) == (3, 7)
+    assert (ran.code, len(ran.data["overlaps"]["not_tried"])) == (1, 7)
 
 
 @pytest.mark.slow

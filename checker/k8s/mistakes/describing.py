@@ -14,7 +14,7 @@ from clusterproof.checker.results.mistake import Consequence, Mistake
 from clusterproof.data_classes import frozen
 from clusterproof.groups import grouped
 from clusterproof.models.kubernetes.api import Manifests
-from clusterproof.models.kubernetes.api.refs import Ref
+from clusterproof.models.kubernetes.api.refs import ADDRESS, Ref
 from clusterproof.models.kubernetes.manifests.pod_specs import pod_origins
 from clusterproof.models.kubernetes.manifests.routes import routes
 
@@ -52,8 +52,12 @@ class Describer:
         first, *others = note.objects
         backends = self._backends.get(first, ())
         meant = [each for each in backends if any(each.name == other.name for other in others)]
-        for ref in (*note.objects, *meant):
-            yield from self._users.get(ref, ())
+        users = [name for ref in (*note.objects, *meant) for name in self._users.get(ref, ())]
+        yield from users or (name for ref in self._services_at(first) for name in self._users.get(ref, ()))
+
+    def _services_at(self, host: Ref) -> Iterator[Ref]:
+        found = routes(self.manifests.written) if host.kind == ADDRESS else ()
+        return (Ref("Service", e.service, e.namespace) for e in found if e.address.partition("/")[0] == host.name)
 
     @cached_property
     def _owners(self) -> set[Ref]:

@@ -11,6 +11,7 @@ from clusterproof.checker.k8s.mistakes.rule import ManifestFacts, rules_in
 from clusterproof.checker.k8s.mistakes.rules import losses, lost_services
 from clusterproof.checker.k8s.mistakes.rules.changes import lost_name, refused_update
 from clusterproof.checker.k8s.mistakes.rules.order import created_too_late
+from clusterproof.checker.k8s.mistakes.rules.ports import other_port
 from clusterproof.checker.k8s.mistakes.rules.reading import missing_backend
 from clusterproof.checker.k8s.mistakes.rules.releases import missing_object
 from clusterproof.checker.k8s.mistakes.unread import unread_in
@@ -51,7 +52,8 @@ def _with_lost_services(others: Sequence[Mistake], facts: ManifestFacts, describ
         for note in rule.notes(facts):
             lost = describer.mistake(rule, note, Consequence.WARNS if note.case else Consequence.FAILS)
             same = [each for each in found if (each.code, each.objects[0]) == (lost.code, lost.objects[0])]
-            found = [*(each for each in found if each not in same), in_order([*same, lost])[0]]
+            said = [*same, *(e for e in found if (e.code, e.objects[0]) == (other_port.name, lost.objects[0]))]
+            found = [*(each for each in found if each not in said), in_order([*same, lost])[0]]
     return found
 
 

@@ -32,30 +32,30 @@ def planned(*documents: str) -> DrillPlan:
 
 
 def verdict(rule: str, *documents: str) -> str:
-    """Return the severity of a rule's note, or `open`. Exactly a mistake makes something never answer."""
+    """Return the severity of a rule's note, or `open`. Exactly a certain note makes something never answer."""
     plan = planned(*documents)
     found = [each.severity.value for each in RULES[rule].notes(plan.facts)]
-    assert bool(plan.cluster.dead) == ("mistake" in found)
+    assert bool(plan.cluster.dead) == ("mistake" in found or "error" in found)
     return found[0] if found else "open"
 
 
 @pytest.mark.parametrize(
     ("spec", "with_proxy", "without_proxy"),
     [
-        ("podSelector: {}", "mistake", "mistake"),
+        ("podSelector: {}", "error", "error"),
         ("policyTypes: [Egress]", "open", "open"),
         (POD % "db", "open", "open"),
         ("ingress: [{}]", "open", "open"),
-        ("ingress: [{ports: [{port: 80}]}]", "mistake", "mistake"),
+        ("ingress: [{ports: [{port: 80}]}]", "error", "error"),
         ("ingress: [{ports: [{port: 8080}]}]", "open", "open"),
-        ("ingress: [{ports: [{port: 8080, protocol: UDP}]}]", "mistake", "mistake"),
+        ("ingress: [{ports: [{port: 8080, protocol: UDP}]}]", "error", "error"),
         ("ingress: [{ports: [{port: 15008}]}]", "question", "question"),
-        ("ingress: [{from: [{podSelector: {}}]}]", "mistake", "question"),
+        ("ingress: [{from: [{podSelector: {}}]}]", "error", "question"),
         ("ingress: [{from: [{namespaceSelector: {}}]}]", "open", "open"),
         ("ingress: [{from: [{ipBlock: {cidr: 10.0.0.0/8}}]}]", "question", "question"),
-        (f"ingress: [{{from: [{{namespaceSelector: {{}}, {POD % 'other'}}}]}}]", "mistake", "question"),
+        (f"ingress: [{{from: [{{namespaceSelector: {{}}, {POD % 'other'}}}]}}]", "error", "question"),
         (f"ingress: [{{from: [{{{NAMESPACE % 'edge'}}}]}}]", "open", "question"),
-        (f"ingress: [{{from: [{{{NAMESPACE % 'other'}}}]}}]", "mistake", "question"),
+        (f"ingress: [{{from: [{{{NAMESPACE % 'other'}}}]}}]", "error", "question"),
         ("ingress: [{from: [{namespaceSelector: {matchLabels: {unknown: label}}}]}]", "question", "question"),
         ("podSelector: {matchExpressions: [{key: pod-template-hash, operator: DoesNotExist}]}", "open", "open"),
         (f"ingress: [{{from: [{{{NAMESPACE % 'edge'}, {HASH}}}]}}]", "question", "question"),

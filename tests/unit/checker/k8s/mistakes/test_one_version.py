@@ -227,7 +227,7 @@ HARMLESS: dict[str, Objects] = {
     "a Service for pods that pods create": [WEB, service("engine"), *allowed("create", "pods")],
     "a Service for a leader": [WEB, service("front", {"app": "web", "role": "primary"})],
     "a headless Service": [WEB, named("htpp", clusterIP="None")],
-    "a port that is not declared": [WEB, service(ports=[{"port": 8080}])],
+    "a further port that is not declared": [WEB, service(ports=[{"name": "a", "port": 80}, {"name": "b", "port": 81}])],
     "a Secret of the user": [
         workload("web", {"envFrom": [{"secretRef": {"name": "shopper"}}]}, labels={"release": "shop"})
     ],
