@@ -15,6 +15,7 @@ from clusterproof.data_classes import frozen
 from clusterproof.groups import grouped
 from clusterproof.models.kubernetes.api import Manifests
 from clusterproof.models.kubernetes.api.refs import ADDRESS, Ref
+from clusterproof.models.kubernetes.manifests.certificates import served_secrets
 from clusterproof.models.kubernetes.manifests.pod_specs import pod_origins
 from clusterproof.models.kubernetes.manifests.routes import routes
 
@@ -56,8 +57,10 @@ class Describer:
         yield from users or (name for ref in self._services_at(first) for name in self._users.get(ref, ()))
 
     def _services_at(self, host: Ref) -> Iterator[Ref]:
-        found = routes(self.manifests.written) if host.kind == ADDRESS else ()
-        return (Ref("Service", e.service, e.namespace) for e in found if e.address.partition("/")[0] == host.name)
+        """The Services behind a host. That of a default backend is only named beside its certificate."""
+        for each in routes(self.manifests.written) if host.kind == ADDRESS else ():
+            if host.name in (each.address.partition("/")[0], *(name for name, _, _ in served_secrets([each.by]))):
+                yield Ref("Service", each.service, each.namespace)
 
     @cached_property
     def _owners(self) -> set[Ref]:

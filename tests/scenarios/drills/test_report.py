@@ -127,18 +127,18 @@ def test_explain_tells_the_story_of_one_service() -> None:
 
 @pytest.mark.slow
 def test_a_rule_has_one_name_everywhere() -> None:
-    """JSON, SARIF and --accept know a warning by its rule, and accepting it for one object leaves the other."""
+    """JSON, SARIF and --accept know a mistake by its rule, and accepting it for one object leaves the other."""
     objects = (app(name, TINY, replicas=2) for name in ("web", "cart"))
 
     found = drill(CRASH, *objects, options="'--accept=cart: tiny-limit' --sarif=s")
 
-    [result] = json.loads(found.files["s"])["runs"][0]["results"]
+    [result] = (each for each in json.loads(found.files["s"])["runs"][0]["results"] if not each.get("suppressions"))
     assert [(each["objects"], each["severity"], each["accepted"]) for each in found.warned("tiny-limit")] == [
-        (["Deployment/web"], "mistake", None),
-        (["Deployment/cart"], "mistake", "accepted"),
+        (["Deployment/web"], "error", None),
+        (["Deployment/cart"], "error", "accepted"),
     ]
-    assert (found.code, result["ruleId"], result["level"]) == (0, "tiny-limit", "warning")
-    assert "no outage, 1 warning" in found.said
+    assert (found.code, result["ruleId"], result["level"]) == (1, "tiny-limit", "error")
+    assert "event: 1 error" in found.said
     assert "The pods of web are killed" in found.said
 
 
