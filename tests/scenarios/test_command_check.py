@@ -206,7 +206,7 @@ def test_the_size_of_the_nodes_is_shown_and_may_be_set(
 
 def test_a_node_size_that_is_no_quantity_is_refused(capsys: pytest.CaptureFixture[str]) -> None:
     """A node size that is not a Kubernetes quantity is refused in one line that says what to write."""
-    assert main(["check", "--set", "node_memory=8 GB"]) == 2
+    assert main(["check", "hello-server", "--set", "node_memory=8 GB"]) == 2
     assert capsys.readouterr().err.startswith("clusterproof: --set node_memory=8 GB: '8 GB' is not a quantity; write")
 
 

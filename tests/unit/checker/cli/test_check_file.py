@@ -150,7 +150,8 @@ def test_a_mistake_is_named_with_file_line_and_field(
     here: Path, command: Callable[..., Any], text: str, line: str
 ) -> None:
     """A mistake in a check file is reported in one line with the place and what to write instead."""
-    (here / "check.yaml").write_text(text + "\n")
+    has_no_system = not text.startswith(("target:", "- "))
+    (here / "check.yaml").write_text(text + "\n" + "target: hello-server\n" * has_no_system)
     ran = command("check", "check.yaml")
 
     assert (ran.code, ran.out, ran.err) == (2, "", f"clusterproof: {line}\n")

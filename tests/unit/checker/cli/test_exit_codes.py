@@ -44,13 +44,16 @@ Command = Callable[..., Any]
             ["check", "--bound", "states=0"],
             "--bound states=0: '0' is not a bound; write a number above 0, or unbounded",
         ),
-        (["check", "--fault", "crash-nod=1"], "there is no fault 'crash-nod'; did you mean crash-node?"),
+        (
+            ["check", "hello-server", "--fault", "crash-nod=1"],
+            "there is no fault 'crash-nod'; did you mean crash-node?",
+        ),
         (
             ["check", "--fault", "crash-node=-1"],
             "--fault crash-node=-1: '-1' is not a number of times; write 0, 1, 2... or unbounded",
         ),
         (
-            ["check", "--property", "replica-converge"],
+            ["check", "hello-server", "--property", "replica-converge"],
             "there is no property 'replica-converge'; did you mean replicas-converge?",
         ),
         (
@@ -68,15 +71,15 @@ Command = Callable[..., Any]
             "--set n=-1: philosophers takes a number from 0 to 999999999 here",
         ),
         (
-            ["check", "--set", "timing=slow"],
+            ["check", "hello-server", "--set", "timing=slow"],
             "--set timing=slow: there is no value 'slow'; there are: timed, untimed",
         ),
         (
-            ["check", "--set", "scheduler=best"],
+            ["check", "hello-server", "--set", "scheduler=best"],
             "--set scheduler=best: there is no value 'best'; there are: any-feasible-node, highest-score",
         ),
         (
-            ["check", "--set", "kubernetes_version=two"],
+            ["check", "hello-server", "--set", "kubernetes_version=two"],
             "--set kubernetes_version=two: 'two' is not a version of Kubernetes; write one from 1.29 to 1.37",
         ),
         (
