@@ -46,8 +46,8 @@ events: all
 large_searches: simulate
 
 drill:
-  # Report an outage that needs a fault, but do not fail the run for it. The value `outages` fails the run.
-  fail_on: breakage
+  # `drill` and pytest fail for each outage. With this line, they only report an outage that needs a fault.
+  # fail_on: breakage
   # Workloads that can safely run a second pod, and workloads that must never run two pods at once.
   # twice: [Deployment/web]
   # once: [Deployment/scheduler]

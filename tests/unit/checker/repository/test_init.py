@@ -37,7 +37,7 @@ def written(files, *words):
 def own_settings():
     """Return what the command has written besides the usual keys."""
     found = yaml.safe_load(OWN.read_text())
-    assert found.pop("drill") == {"fail_on": "breakage"}
+    assert found.pop("drill") is None
     assert found.pop("events") == "all"
     assert found.pop("large_searches") == "simulate"
     return found

@@ -1,0 +1,7 @@
+# Without this file, the assumed cluster would have a worker for each replica.
+kind: Cluster
+apiVersion: kind.x-k8s.io/v1alpha4
+nodes:
+- role: control-plane
+- role: worker
+- role: worker
