@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 import traceback
-from collections.abc import Iterable
+from collections.abc import Iterable, Sequence
 from contextlib import chdir
 from types import EllipsisType
 from typing import TYPE_CHECKING, Any
@@ -15,13 +15,16 @@ from clusterproof.checker.results.result import CheckResult
 from clusterproof.checker.running.one_check import OneCheck
 from clusterproof.checker.search.shared.memory import rare_collections
 from clusterproof.checker.search.shared.time_left import SECONDS_AFTER_FAILURE
-from clusterproof.checker.testing.building import source_of
+from clusterproof.checker.testing.building import Source, source_of
 from clusterproof.checker.testing.current_test import current_test
 from clusterproof.checker.testing.failures import PropertyFailed, folder_of_test, passed, row
 from clusterproof.system import Bounds, System
 
 if TYPE_CHECKING:
     from hypothesis.database import ExampleDatabase
+
+    from clusterproof.checker.request.subject import Subject
+    from clusterproof.checker.running.one_search import OneSearch
 
 
 def check(
@@ -132,19 +135,10 @@ def explore(
     if database is not None:
         database = DatabaseSection(database, _key_of_test(traceback.extract_stack(limit=2)[0]))
     if source := source_of(system):
-        from clusterproof.checker.answering import exploring
-        from clusterproof.checker.running import one_search
-        from clusterproof.checker.testing import in_tests
+        from clusterproof.checker.running.one_search import OneSearch
 
-        search = one_search.OneSearch(
-            profile=profile, bounds=bounds or Bounds(), examples=examples, seed=seed, database=database
-        )
-        result, subject = in_tests.explore_source(source, properties, search)
-        conventions.note_statistics(result)
-        has_failed = bool(result.error_traces) or in_tests.has_finding(result, subject)  # then gaps are only noise
-        is_complete = has_failed or not exploring.has_gaps(result)
-        if is_complete and not has_failed and (untested := in_tests.named_but_untested(result, subject)):
-            raise PropertyFailed("\n".join([*map(str, untested), *notes]))
+        search = OneSearch(profile=profile, bounds=bounds or Bounds(), examples=examples, seed=seed, database=database)
+        result, subject, is_complete = _explored_cluster(source, properties, search, notes)
         return passed(result, system, subject, out, allow_undetermined=is_complete, notes=notes)
     with rare_collections():
         result = explore_system(
@@ -159,6 +153,23 @@ def explore(
         )
     conventions.note_statistics(result)
     return passed(result, system, None, out, allow_undetermined=True, notes=notes)
+
+
+def _explored_cluster(
+    source: Source, properties: Sequence[str] | None, search: OneSearch, notes: Sequence[str]
+) -> tuple[CheckResult, Subject, bool]:
+    """The result, its subject, and whether it has no gap to report. Fails for a named property that no run tests."""
+    __tracebackhide__ = True
+    from clusterproof.checker.answering import exploring
+    from clusterproof.checker.testing import conventions, in_tests
+
+    result, subject = in_tests.explore_source(source, properties, search)
+    conventions.note_statistics(result)
+    has_failed = bool(result.error_traces) or in_tests.has_finding(result, subject)  # then gaps are only noise
+    is_complete = has_failed or not exploring.has_gaps(result)
+    if is_complete and not has_failed and (untested := in_tests.named_but_untested(result, subject)):
+        raise PropertyFailed("\n".join([*map(str, untested), *notes]))
+    return result, subject, is_complete
 
 
 def explore_overlaps(

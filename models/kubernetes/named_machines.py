@@ -17,14 +17,14 @@ from types import FunctionType, ModuleType
 from typing import Any
 
 from clusterproof import Map, SetOf, SpecError, System, Table
+from clusterproof.models.kubernetes.own_code import functions_of, own_roots
 from clusterproof.models.kubernetes.state import Cluster
 from clusterproof.models.kubernetes.state.names import NodeId
 from clusterproof.processes.states import processes_in
-from clusterproof.runtime.external_inputs import is_built_in
 from clusterproof.runtime.records import everything_in, own_fields, types_in
 from clusterproof.runtime.rewriting import closure_of, instructions_in, names_in
 from clusterproof.runtime.source_lines import at, first_line
-from clusterproof.runtime.user_code import reached_from, user_functions
+from clusterproof.runtime.user_code import reached_from
 from clusterproof.wording import listed
 
 _OF_KIND = re.compile(r"kind-(worker|control-plane)\d*")
@@ -34,9 +34,7 @@ _ABOUT_NODES = re.compile(r"nodes?|machines|NodeId|\w+_node|node_is_ready|worker
 
 def refuse_missing_machines(system: System[Any]) -> None:
     """Raise SpecError if an own function, or the first value of an own field, names such a machine."""
-    processes = processes_in(system.components)
-    roots = [*system.functions, *(each.program.source.function for each in processes)]
-    roots = [each for each in roots if not is_built_in(each)]
+    processes, roots = processes_in(system.components), own_roots(system)
     if not (roots and system.initial):
         return
     c = system.extend(system.initial[0] if isinstance(system.initial, list | tuple) else system.initial)
@@ -71,8 +69,7 @@ def _ids_of_objects(c: Cluster) -> Iterator[str]:
 @lru_cache(maxsize=1024)
 def _texts_of(root: Callable[..., Any]) -> dict[FunctionType, set[str]]:
     """The texts in each function that a root may call, without those like worker-1 that mean something else."""
-    wrapped = closure_of(root).values() if isinstance(root, FunctionType) else ()  # as `about` holds a property
-    functions = user_functions([root, *(each for each in wrapped if isinstance(each, FunctionType))])
+    functions = functions_of(root)
     reached = [each for function in functions for each in reached_from(function)]
     found = {each: {text for value in _values_of(each) for text in _texts_in(value)} for each in functions}
     names = (name for each in functions for name in names_in(each.__code__))

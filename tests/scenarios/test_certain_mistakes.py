@@ -84,7 +84,7 @@ def test_only_a_new_mistake_fails_a_change(question, old, code):
 
 @pytest.mark.parametrize(("severity", "code"), [("mistake", 0), ("warning", 1)])
 def test_the_baseline_of_an_earlier_drill_knows_its_mistakes(severity, code):
-    """Release 0.10 lists them only among the warnings. One that was not certain then is new."""
+    """Release 0.10 lists them only among the warnings, and one that was not certain then is new."""
     write(REFUSED)
     code_of(f"{QUESTIONS['a drill']} --json old.json")
     old = json.loads(Path("old.json").read_text())

@@ -65,7 +65,7 @@ def test_an_unhealthy_workload_has_no_answer() -> None:
 
 
 def test_a_service_with_a_wrong_selector_has_no_answer() -> None:
-    """It belongs to no application, and is named all the same. The mistake fails the run."""
+    """It belongs to no application, but is named all the same, and its mistake fails the run."""
     ran = explored(as_text(workload(), service(selector={"app": "wbe"})), "--html=page.html")
     assert (ran.code, len(ran.data["overlaps"]["not_tried"])) == (1, 7)
 
