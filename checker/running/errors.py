@@ -64,8 +64,8 @@ def place_of(error: BaseException) -> Place | None:
 
 def _to_report(error: BaseException) -> BaseException:
     """If a Python target gives `system_from` a wrong file or argument, the user has to correct that input."""
-    cause = error.__cause__
-    return cause if isinstance(error, UserCodeError) and isinstance(cause, (UsageError, *_file_errors())) else error
+    cause = error.__cause__ if isinstance(error, UserCodeError) else None
+    return cause if cause is not None and isinstance(cause, (UsageError, *_file_errors())) else error
 
 
 def _file_errors() -> tuple[type[Exception], ...]:
