@@ -2,8 +2,9 @@
 
 from __future__ import annotations
 
-from collections.abc import Callable
-from typing import Any, NewType
+from collections.abc import Callable, Hashable
+from dataclasses import dataclass
+from typing import Any, LiteralString, NewType
 
 import pytest
 from support.kubernetes.builder import workload
@@ -35,6 +36,11 @@ def cluster(*functions: Callable[..., Any]) -> Any:
 Victim = NewType("Victim", PodId)
 
 
+@dataclass(frozen=True)
+class Opaque:
+    pod: PodId
+
+
 @pytest.mark.parametrize(
     ("name", "hint", "members", "message"),
     [
@@ -46,6 +52,12 @@ Victim = NewType("Victim", PodId)
         ("count", int, {}, "has no first value"),
         ("pod", str, {"pod": ""}, "without reserving it"),
         ("pod", Victim | None, {"pod": None}, "without reserving it"),
+        ("pod", NewType("Name", str), {"pod": ""}, "without reserving it"),
+        ("pod", NewType("Next", Victim) | None, {"pod": None}, "without reserving it"),
+        ("pod", Opaque | None, {"pod": None}, "without reserving it"),
+        ("pod", bytes, {"pod": b""}, "without reserving it"),
+        ("pod", Hashable, {"pod": None}, "without reserving it"),
+        ("pod", LiteralString, {"pod": ""}, "without reserving it"),
         ("version", HeldSerial, {"version": None}, "no serial numbers"),
         ("other", bool, {"other": False}, "Mine and Wrong both add fields"),
     ],
