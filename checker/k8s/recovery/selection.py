@@ -48,6 +48,8 @@ def with_only_workloads(subject: Subject, names: Sequence[str]) -> Subject:
     subject = with_only_mistakes(subject, lambda each: not rows.isdisjoint(each.workloads))
     own = tuple(each for each in plan.contradictions if not rows.isdisjoint(each.workloads))
     plan = attrs.evolve(plan, contradictions=own, judges_other_pods=False)
+    if plan.additions.own_components:  # they may harm these workloads during the rollout of any other
+        return with_plan(subject, plan)
     return with_plan(subject, plan.only(lambda group, each: not rows.isdisjoint(group.rows(each))))
 
 
