@@ -12,6 +12,7 @@ from support.kubernetes.builder import scaled_object, service, workload
 
 from clusterproof import Claims, Component, always, claim, require, state, step, weak
 from clusterproof.checker.cli import main
+from clusterproof.checker.k8s.recovery.searches import large_searches
 from clusterproof.limits import LimitKind
 from clusterproof.testing import (
     Cluster,
@@ -161,6 +162,11 @@ def test_the_sizes_in_between_are_a_caveat():
     assert any("at every size" in str(limit) for each in result.cells for limit in each.limits)
 
 
+def evicting() -> Any:
+    own = controller(evict_duplicate)
+    return system_from(manifests=workload(replicas=2), components=[own], events="container-crash")
+
+
 def note_a_rollout(c: Mine, p: PodId) -> None:
     require(not c.seen and p in pods_of(c, "Deployment/web") and pod_is_outdated(c, p))
     c.seen = True
@@ -179,6 +185,13 @@ def coupled() -> Any:
 def test_a_selected_workload_meets_the_rollouts_of_the_others(checked):
     """An own action lets the rollout of one workload harm another."""
     assert checked(coupled, "--workload", "db") == 1
+
+
+def test_own_code_never_passes_on_a_simulation(checked, monkeypatch):
+    """The flaw lies beyond the states after which a plain workload is left to the simulations."""
+    monkeypatch.setattr(large_searches, "MAX_STATES", 1)
+
+    assert checked(evicting, "--try-fixes", "off") == 1
 
 
 def note_an_unready_pod(c: Mine, p: PodId) -> None:

@@ -45,8 +45,12 @@ MAX_ADDED_STATES = 100_000
 
 
 def can_be_simulated(request: Request) -> bool:
-    """Whether the setting can apply. The simulations need a clock, and play no fault or action that the user names."""
-    has_more = Additions.of(request).has_further_events
+    """Whether the setting can apply.
+
+    The simulations need a clock, and play no fault or action that the user names. A single run also says too little
+    about a test's own code, whose flaws lie in the order of steps.
+    """
+    has_more = Additions.of(request).has_further_events or request.own_actions or request.own_properties
     return bool(request.events) and not has_more and request.settings.get("timing") != "untimed"
 
 
