@@ -345,7 +345,9 @@ def test_a_drain_invents_no_pod_of_a_job() -> None:
 def test_a_check_keeps_a_ban_beside_an_unknown_name() -> None:
     """The other name is that of an operator's workload."""
     screen = run(
-        "check --try-fixes=off", [workload(), service(), postgres(2)], {"drill": {"once": ["db", "web"]}}
+        "check --fault=crash-container=1 --try-fixes=off",
+        [workload(), service(), postgres(2)],
+        {"drill": {"once": ["db", "web"]}},
     ).screen
 
     assert "may run only once" in screen, screen

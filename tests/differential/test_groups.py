@@ -40,12 +40,12 @@ def verdicts(data: dict[str, Any]) -> dict[tuple[str, str], Any]:
 @pytest.mark.parametrize(
     ("documents", "words"),
     [
-        (TWO, ["-f", "k8s.yaml"]),
-        (FULL_NODES, ["-f", "k8s.yaml"]),
+        (TWO, ["-f", "k8s.yaml", "--fault=crash-container=1"]),
+        (FULL_NODES, ["-f", "k8s.yaml", "--fault=crash-container=1"]),
         (TWO, ["-f", "k8s.yaml", *NO_FAULTS, "--fault", "crash-node=1"]),
         (TWO, ["drained.yaml", *NO_FAULTS, "--timing", "untimed"]),
         (TWO, ["drained.yaml", *NO_FAULTS]),
-        (BOTH, ["-f", "k8s.yaml"]),
+        (BOTH, ["-f", "k8s.yaml", "--fault=crash-container=1"]),
         (ONE_CANNOT, ["-f", "k8s.yaml", *NO_FAULTS, "--fault", "crash-node=1"]),
     ],
     ids=[

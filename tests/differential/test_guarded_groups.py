@@ -71,7 +71,7 @@ def cells(in_empty_folder, monkeypatch):
 
     def checked(name: str, *options: str):
         event, objects, *_ = INPUTS[name]
-        ran = run_on(["check", f"--event={event}", *options], *objects)
+        ran = run_on(["check", f"--event={event}", "--bound=states=100000000", *options], *objects)
         return {each["workload"]: each for each in ran.data["cells"]}
 
     return checked

@@ -21,6 +21,10 @@ BROKEN = {("clusterproof.testing:assert_fixed", "sliced=")}
 """The parameters that are gone. The changelog has the upgrade step for each."""
 UNLISTED = {"model"}
 """The settings that are still accepted, but have no effect. The changelog names these, too."""
+GONE_CODES = {"unsearched-event"}
+"""The codes that no run gives any more, as the changelog says."""
+UPGRADE_STEPS = {"0.10.0-no-events": "--fault crash-container=1"}
+"""What the changelog adds to a command of the lists of JSON keys."""
 
 each_release = pytest.mark.parametrize("release", WITH_PROGRAMS)
 
@@ -107,7 +111,9 @@ def test_the_schema_has_each_key_of_check_files(release):
 @each_release
 def test_each_code_can_be_explained(release):
     """They are the codes of diagnostics, caveats and conclusions."""
-    assert clusterproof(" --explain ".join(["prove", *listed(release, "codes")])).code == 0
+    codes = [each for each in listed(release, "codes") if each not in GONE_CODES]
+
+    assert clusterproof(" --explain ".join(["prove", *codes])).code == 0
 
 
 @each_release
@@ -129,7 +135,9 @@ def commands_with_keys():
         for part in "\n".join(lines_of(f"{release}/interface/json-keys.txt")).split("\n\n"):
             name, command, *paths = part.splitlines()
             code, words = command.split(" ", 1)
-            yield pytest.param(release, words, int(code), " ".join(paths).split(), id=f"{release}-{name}")
+            label = f"{release}-{name}"
+            words = f"{words} {UPGRADE_STEPS.get(label, '')}"
+            yield pytest.param(release, words, int(code), " ".join(paths).split(), id=label)
 
 
 @pytest.mark.parametrize(("release", "words", "code", "paths"), [*commands_with_keys()])

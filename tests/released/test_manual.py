@@ -26,6 +26,13 @@ PAGES = [
 ]
 FOUND_A_FLAW = re.compile(r"REFUTED|OUTAGE|PropertyFailed|Mismatch|AssertionError")
 """pytest also exits with 1 if a name or a parameter is gone."""
+UPGRADE_STEPS = {
+    "clusterproof drill --event drain --event worker-lost": "clusterproof drill shop --event drain --event worker-lost",
+    "pytest -v web.clusterproof.yaml": (
+        "echo 'faults: {crash-container: 1}' >> web.clusterproof.yaml && pytest -v web.clusterproof.yaml"
+    ),
+}
+"""The commands that the changelog tells users to change, with what they run instead."""
 
 
 @pytest.mark.parametrize("page", PAGES)
@@ -43,6 +50,7 @@ def test_the_commands_of_a_page_keep_their_exit_codes(page, enter, tmp_path):
 
     for number, line in enumerate(lines_of(f"{page}/commands.txt"), 1):
         code, command = line.split(" ", 1)
+        command = UPGRADE_STEPS.get(command, command)
         if (files / str(number)).exists():
             shutil.copytree(files / str(number), desk, dirs_exist_ok=True, copy_function=shutil.copyfile)
         for compiled in [*desk.rglob("__pycache__")]:  # a changed program may have the size and second of the old one

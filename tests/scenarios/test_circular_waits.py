@@ -99,11 +99,11 @@ def test_all_restarts_only_circles(objects, asked):
 
 
 def test_an_added_search_that_is_too_large_fails_nothing(monkeypatch):
-    """The cell says that it was only simulated, unless the event is named."""
+    """Even beside a named fault, the cell says that it was only simulated, unless the event is named."""
     monkeypatch.setattr(large_searches, "MAX_ADDED_STATES", 10)
     sound = members("quorum: readiness", podManagementPolicy="Parallel")
 
-    ran = run_on("check --event all --junit out.xml", sound)
+    ran = run_on("check --event all --fault crash-container=1 --junit out.xml", sound)
 
     assert (ran.code, table(ran)["db", RESTART]) == (0, "simulated")
     assert '<skipped message="only simulated' in Path("out.xml").read_text()

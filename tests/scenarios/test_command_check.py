@@ -19,6 +19,7 @@ SMALL = ("--fault", "stop-control-plane=0", "--slicing", "off")
 NO_FAULTS = ("--fault", "stop-control-plane=0", "--fault", "crash-container=0", "--slicing", "off")
 
 CHECK = ("check", "--try-fixes=off", "--json=run.json")
+EXAMPLE = (*CHECK, "hello-server")
 
 
 def printed(capsys: pytest.CaptureFixture[str]) -> str:
@@ -34,7 +35,7 @@ def verdicts(data: dict[str, Any], name: str) -> set[str]:
 @pytest.mark.slow
 def test_the_report_says_what_was_checked(capsys: pytest.CaptureFixture[str]) -> None:
     """With --verbose the report names the cluster, the workloads, the faults and the assumptions."""
-    code = main(["check", *SMALL, "--verbose"])
+    code = main(["check", "hello-server", *SMALL, "--verbose"])
     text = capsys.readouterr().out
 
     assert code == 0
@@ -48,7 +49,6 @@ def test_the_report_says_what_was_checked(capsys: pytest.CaptureFixture[str]) ->
         "not checked     drain-is-not-blocked",
         "this scope, complete up to reductions",
         "assumed       - the scheduler may choose any node",
-        "built-in example hello-server",
         "exit code 0: everything that was checked is PROVED",
     ):
         assert expected in text
@@ -58,7 +58,7 @@ def test_the_report_says_what_was_checked(capsys: pytest.CaptureFixture[str]) ->
 def test_the_mapped_worker_is_a_single_point_of_failure(tmp_path: Path, capsys: pytest.CaptureFixture[str]) -> None:
     """Losing one worker refutes both claims of entry-point-reachable in one step each, and both traces replay."""
     words = (*NO_FAULTS, "--fault", "crash-node=1", "--property", "entry-point-reachable", "--bound", "depth=1")
-    ran = run_command(*CHECK, *words, "--out", str(tmp_path))
+    ran = run_command(*EXAMPLE, *words, "--out", str(tmp_path))
 
     assert (ran.code, verdicts(ran.data, "entry-point-reachable")) == (1, {"REFUTED"})
     traces = sorted(tmp_path.glob("entry*.json"))
@@ -72,7 +72,7 @@ def test_the_mapped_worker_is_a_single_point_of_failure(tmp_path: Path, capsys: 
 def test_a_bound_makes_it_undetermined() -> None:
     """A check that stops at a bound on states is UNDETERMINED, names the bound, and ends with exit code 3."""
     words = ("--fault", "crash-node=1", "--property", "replicas-converge", "--bound", "states=100", "--slicing", "off")
-    ran = run_command(*CHECK, *words)
+    ran = run_command(*EXAMPLE, *words)
 
     assert (ran.code, verdicts(ran.data, "replicas-converge"), ran.data["exhaustive"]) == (3, {"UNDETERMINED"}, False)
     assert "the bound of 100 states" in ran.data["properties"][0]["reason"]
@@ -81,7 +81,7 @@ def test_a_bound_makes_it_undetermined() -> None:
 @pytest.mark.slow
 def test_a_bound_covers_the_search_for_initial_states() -> None:
     """If a bound is reached before all initial states are known, nothing is proved, and the report says why."""
-    ran = run_command(*CHECK, *NO_FAULTS, "--property", "node-capacity", "--bound", "states=50")
+    ran = run_command(*EXAMPLE, *NO_FAULTS, "--property", "node-capacity", "--bound", "states=50")
     text = ran.screen
 
     assert (ran.code, verdicts(ran.data, "node-capacity")) == (3, {"UNDETERMINED"})
@@ -93,7 +93,7 @@ def test_a_property_that_was_asked_for_and_cannot_be_checked_is_vacuous() -> Non
     """A property that is selected by name but needs an action outside of the
     scope is UNDETERMINED, and not left out.
     """
-    ran = run_command(*CHECK, *NO_FAULTS, "--property", "drain-terminates")
+    ran = run_command(*EXAMPLE, *NO_FAULTS, "--property", "drain-terminates")
 
     assert (ran.code, verdicts(ran.data, "drain-terminates")) == (3, {"UNDETERMINED"})
     assert all("needs drain" in one["reason"] for one in ran.data["properties"])
@@ -158,14 +158,14 @@ def test_the_other_examples_can_be_checked(name: str) -> None:
 @pytest.mark.slow
 def test_some_placements_prove_nothing() -> None:
     """With sampled placements nothing is PROVED, but violations are still REFUTED."""
-    ran = run_command(*CHECK, "--start", "sampled", *NO_FAULTS, "--property", "node-capacity")
+    ran = run_command(*EXAMPLE, "--start", "sampled", *NO_FAULTS, "--property", "node-capacity")
 
     assert ran.code == 3
     assert verdicts(ran.data, "node-capacity") == {"UNDETERMINED"}
     assert "placements, which are not all" in ran.data["properties"][0]["reason"]
 
     ran = run_command(
-        *CHECK, "--start", "sampled", *NO_FAULTS, "--fault", "crash-node=1", "--property", "entry-point-reachable"
+        *EXAMPLE, "--start", "sampled", *NO_FAULTS, "--fault", "crash-node=1", "--property", "entry-point-reachable"
     )
 
     assert (ran.code, verdicts(ran.data, "entry-point-reachable")) == (1, {"REFUTED"})

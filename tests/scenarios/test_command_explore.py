@@ -217,7 +217,14 @@ def test_runs_are_shown(capsys: pytest.CaptureFixture[str]) -> None:
 def test_a_cluster_loses_its_worker() -> None:
     """In the built-in example, `explore` finds that a lost worker breaks the entry point, in one step."""
     ran = run_command(
-        *EXPLORE, "--fault", "crash-node=1", "--property", "entry-point-reachable", *SHORT, "--stop-at-first"
+        *EXPLORE,
+        "hello-server",
+        "--fault",
+        "crash-node=1",
+        "--property",
+        "entry-point-reachable",
+        *SHORT,
+        "--stop-at-first",
     )
 
     assert ran.code == 1

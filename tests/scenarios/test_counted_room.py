@@ -157,7 +157,7 @@ def test_a_wrong_placement_says_what_to_write(capsys: pytest.CaptureFixture[str]
 
     assert main(["check", "-f", "app.yaml", "--event=upgrade", "--set=placement=dump"]) == 2
     assert "only a trace names one; leave it out" in capsys.readouterr().err
-    assert main(["check", "-f", "app.yaml", "--set=placement=web"]) == 2
+    assert main(["check", "-f", "app.yaml", "--fault=crash-container=1", "--set=placement=web"]) == 2
     assert "'web' names no node; write dump, usual, or a workload with its nodes" in capsys.readouterr().err
 
 

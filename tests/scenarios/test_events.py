@@ -292,18 +292,6 @@ def pytest_output(*words: str) -> str:
     return subprocess.run(command, capture_output=True, text=True, check=False).stdout
 
 
-@pytest.mark.parametrize("command", ["check --strict", EXPLORE])
-def test_the_default_warns_and_keeps_its_exit_code(command):
-    """Without the option, a rollout that never ends stands at the top, unless the user has asked something else."""
-    found = run_on(command, edge(1))
-
-    assert found.code == 0
-    assert found.diagnostics == [("warning", "unschedulable")]
-    assert re.search(r"warning\[unschedulable]: web.*--event rollout.*maxSurge: 0", found.screen)
-    assert ("PROVED, but" in found.screen) == command.startswith("check")
-    assert "unrecovered" not in run_on(f"{command} --property replicas-converge", edge(1)).data
-
-
 @pytest.mark.parametrize(
     ("options", "message"),
     [
@@ -312,7 +300,7 @@ def test_the_default_warns_and_keeps_its_exit_code(command):
         ("--event rollout --fault crash-zone=1", "write --event zone-lost"),
         ("--event all --set workers=1..3", "events take no range"),
         ("--event all --workload wep", "Deployment/web"),
-        ("--workload web", "add --event all"),
+        ("--workload web --fault=crash-container=1", "add --event all"),
     ],
 )
 def test_wrong_options_are_refused(options, message):
@@ -355,18 +343,6 @@ def test_a_finding_beyond_the_screen_keeps_its_cause(monkeypatch):
 
     assert sorted(re.findall(r"error\[unschedulable]: [^:]*: (\w+)", found.screen)) == ["a", "web"]
     assert (found.screen.count("--> app.yaml:"), len(re.findall(r"(?m)^ +because ", found.out))) == (2, 2)
-
-
-def test_an_interrupted_simulation_is_named(monkeypatch):
-    """The proofs of a plain check stand after Ctrl-C, with a warning."""
-
-    def interrupted(*_):
-        raise KeyboardInterrupt
-
-    monkeypatch.setattr("clusterproof.checker.k8s.recovery.unasked.played_alone", interrupted)
-    found = run_on("check", edge(1))
-
-    assert (found.code, "Ctrl-C ended the simulation of events" in found.said) == (0, True)
 
 
 def test_two_daemon_sets_on_one_host_port_are_told_to_change_it():

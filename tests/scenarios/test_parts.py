@@ -99,7 +99,7 @@ def test_large_groups_come_first() -> None:
 def test_findings_of_earlier_parts() -> None:
     """The files of all parts of an earlier check are the baseline for any later part, however it is divided."""
     write(CANNOT, workload("web"))
-    words = ("k8s.yaml", "--property=replicas-converge")
+    words = ("k8s.yaml", "--fault=crash-container=1", "--property=replicas-converge")
     for number in (1, 2):
         run_command(*CHECK, *words, f"--part={number}/2")
         Path("run.json").rename(f"{number}.json")

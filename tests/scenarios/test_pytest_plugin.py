@@ -54,9 +54,10 @@ def test_an_item_per_property_and_object(pytester: pytest.Pytester) -> None:
 
 def test_what_is_out_of_scope_is_skipped(pytester: pytest.Pytester) -> None:
     """A property outside of the scope is skipped with the reason, unless the check file selects it by name."""
-    (pytester.path / "web.clusterproof.yaml").write_text("manifests: k8s\n")
+    crash = "faults: {crash-container: 1}\n"
+    (pytester.path / "web.clusterproof.yaml").write_text("manifests: k8s\n" + crash)
     skipped = run(pytester, "-rs", "-k", "drain-is-not-blocked")
-    (pytester.path / "web.clusterproof.yaml").write_text("manifests: k8s\nproperties: drain-is-not-blocked\n")
+    (pytester.path / "web.clusterproof.yaml").write_text("manifests: k8s\nproperties: drain-is-not-blocked\n" + crash)
     asked = run(pytester)
 
     skipped.assert_outcomes(skipped=3, deselected=skipped.parseoutcomes()["deselected"])
@@ -129,7 +130,10 @@ def test_selected_properties_are_checked_alone(pytester: pytest.Pytester, words:
 @pytest.mark.parametrize(
     ("text", "line"),
     [
-        ("faults: {crash-nod: 1}\n", "web.clusterproof.yaml:1: faults.crash-nod: there is no fault 'crash-nod'*"),
+        (
+            "faults: {crash-nod: 1}\nmanifests: k8s\n",
+            "web.clusterproof.yaml:1: faults.crash-nod: there is no fault 'crash-nod'*",
+        ),
         ("manifests: [\n", "web.clusterproof.yaml*"),
         ("properties: [no-such]\nmanifests: k8s\n", "web.clusterproof.yaml:1: properties: there is no property*"),
         ("manifests: gone\n", "*gone*"),

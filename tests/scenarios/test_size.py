@@ -45,7 +45,7 @@ pytest_plugins = ["pytester"]
 ALLOWANCE = 150
 """More states than the searches of SMALL have, and fewer than the rollout of LARGE."""
 LARGE, SMALL = workload(replicas=6), workload("cart")
-SETTING = "large_searches: simulate"
+SETTING, IN_FULL = "large_searches: simulate", "large_searches: search"
 
 
 @pytest.fixture
@@ -84,11 +84,12 @@ def test_a_large_search_passes_without_a_proof(check):
         (f"--bound states={ALLOWANCE - 1}", SETTING, 3, "UNDETERMINED"),
         (f"--bound states={ALLOWANCE + 1}", SETTING, 0, "simulated"),
         ("--bound states=100000", SETTING, 0, "PROVED"),
-        (f"--bound states={ALLOWANCE}", "", 3, "UNDETERMINED"),
-        ("", "large_searches: search", 0, "PROVED"),
+        (f"--bound states={ALLOWANCE}", IN_FULL, 3, "UNDETERMINED"),
+        ("", IN_FULL, 0, "PROVED"),
+        ("", "", 0, "simulated"),
     ],
 )
-def test_the_allowance_needs_the_setting(check, words, lines, code, word):
+def test_the_allowance_follows_the_setting(check, words, lines, code, word):
     """A higher bound raises the allowance, a lower one ends the search without an answer, and `--strict` fails."""
     run = check(words, LARGE, lines=lines)
 
@@ -98,7 +99,7 @@ def test_the_allowance_needs_the_setting(check, words, lines, code, word):
 @pytest.mark.slow
 @pytest.mark.parametrize(
     ("words", "lines", "word"),
-    [("", SETTING, "simulated"), ("--bound states=5000", SETTING, "PROVED"), ("", "", "PROVED")],
+    [("", SETTING, "simulated"), ("--bound states=5000", SETTING, "PROVED"), ("", IN_FULL, "PROVED")],
 )
 def test_more_pods_get_fewer_states(check, monkeypatch, words, lines, word):
     """The allowance counts states times the pods of each group, unless the user has given a bound."""
@@ -156,7 +157,7 @@ def long_searches(monkeypatch):
 @pytest.mark.usefixtures("long_searches")
 @pytest.mark.parametrize(
     ("lines", "least", "expected"),
-    [("", 0, [1, 1, 1]), ("", 2, [1, 1, 0]), (SETTING, 0, [0, 0, 0])],
+    [(IN_FULL, 0, [1, 1, 1]), (IN_FULL, 2, [1, 1, 0]), (SETTING, 0, [0, 0, 0])],
     ids=["passing", "flawed", "bounded"],
 )
 def test_a_long_search_gives_advice(check, lines, least, expected):
@@ -249,7 +250,7 @@ def test_a_search_without_simulations_has_no_allowance(check, monkeypatch):
 @pytest.mark.slow
 def test_one_proved_search_does_not_prove_a_cell(check, monkeypatch):
     """A lost worker takes two searches, so some allowance lies between their sizes."""
-    sizes = sorted(each["states"] for each in check("--event worker-lost", LARGE, lines="").data["explorations"])
+    sizes = sorted(each["states"] for each in check("--event worker-lost", LARGE, lines=IN_FULL).data["explorations"])
     assert sizes[-2] + 1 < sizes[-1]
     monkeypatch.setattr(large_searches, "MAX_STATES", sizes[-1] - 1)
 
@@ -395,7 +396,7 @@ def test_workloads_on_a_shared_volume_have_the_cells_of_one_search(check, furthe
     objects = volume(), static(), workload(pod=mounts("data")), workload("cart", pod=mounts("data")), *further
 
     apart, together = (
-        check(f"--event all --try-fixes off {each}", *objects, lines="") for each in ("", "--slicing off")
+        check(f"--event all --try-fixes off {each}", *objects, lines=IN_FULL) for each in ("", "--slicing off")
     )
 
     assert apart.code == together.code == len(further)

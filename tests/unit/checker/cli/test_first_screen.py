@@ -266,27 +266,6 @@ def test_the_rest_needs_verbose(command: Callable[..., Any]) -> None:
 
 
 @pytest.mark.slow
-@pytest.mark.parametrize(
-    "words",
-    [
-        ["check"],
-        ["check", "--event", "rollout", "-v"],
-        ["explore", "--examples", "2"],
-        ["explore", "--overlaps", "--examples", "1", "--try-fixes", "off"],
-    ],
-)
-def test_the_default_example_is_named(command: Callable[..., Any], words: list[str]) -> None:
-    """Without any input, the first two lines and the last one say what was checked, and how to check the folder."""
-    first, second, *_, last = command(*words, "--cores", "1").out.splitlines()
-
-    own = "clusterproof prove" if words[0] == "check" else "clusterproof explore -f ."
-    named = f"This is the built-in example hello-server. For your own manifests: {own}"
-    assert named == (first if "--overlaps" in words else second)
-    assert last.startswith("exit code ")
-    assert last.endswith(f"(in the built-in example hello-server; for your own manifests, run `{own}`)")
-
-
-@pytest.mark.slow
 def test_a_named_example_needs_no_such_lines(command: Callable[..., Any]) -> None:
     """The user has asked for it."""
     assert "built-in example" not in command("check", "hello-server", "--cores", "1").out

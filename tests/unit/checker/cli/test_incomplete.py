@@ -48,7 +48,7 @@ def test_only_what_was_found_counts(made: dict[str, Any], left: Verdict | None) 
 @pytest.mark.slow
 def test_no_initial_state_is_no_empty_cluster(command: Any) -> None:
     """If a bound stops the search before the first deployed state, nothing is proved or refuted."""
-    ran = command("check", "--bound", "states=5", "--json", "-")
+    ran = command("check", "hello-server", "--fault=crash-container=1", "--bound", "states=5", "--json", "-")
     data = json.loads(ran.out)
 
     assert ran.code == 3
@@ -60,7 +60,9 @@ def test_no_initial_state_is_no_empty_cluster(command: Any) -> None:
 @pytest.mark.slow
 def test_a_check_that_a_refutation_ended_proposes_the_rest(command: Any) -> None:
     """If only a refutation has ended the check of a cluster, the first screen says how to get the other answers."""
-    ran = command("check", "--fault", "crash-node=1", "--stop-at-first", "--try-fixes=off", "--json=out.json")
+    ran = command(
+        "check", "hello-server", "--fault", "crash-node=1", "--stop-at-first", "--try-fixes=off", "--json=out.json"
+    )
 
     assert "--stop-at-first" in ran.out
     assert ("error", "no-answer") not in ran.diagnostics
@@ -69,7 +71,17 @@ def test_a_check_that_a_refutation_ended_proposes_the_rest(command: Any) -> None
 @pytest.mark.slow
 def test_a_check_without_an_answer_proposes_a_drill(command: Any) -> None:
     """Where a complete search takes too long, the report names the bound and the drill."""
-    ran = command("check", "--workers", "3", "--slicing", "off", "--bound", "states=50")
+    ran = command(
+        "check",
+        "hello-server",
+        "--fault=crash-container=1",
+        "--workers",
+        "3",
+        "--slicing",
+        "off",
+        "--bound",
+        "states=50",
+    )
 
     assert (ran.code, "--bound states=" in ran.screen, "clusterproof drill" in ran.screen) == (3, True, True)
 
@@ -77,7 +89,7 @@ def test_a_check_without_an_answer_proposes_a_drill(command: Any) -> None:
 @pytest.mark.slow
 def test_no_time_for_a_random_run_is_the_reason(command: Any) -> None:
     """If the time ends before the first random run, the conclusion says so."""
-    ran = command("explore", "hello-server", "--bound", "seconds=0.001", "--json=out.json")
+    ran = command("explore", "hello-server", "--fault=crash-container=1", "--bound", "seconds=0.001", "--json=out.json")
 
     assert (ran.code, ran.data["conclusion"]) == (2, "no-time")
 

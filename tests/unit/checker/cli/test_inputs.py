@@ -106,7 +106,7 @@ def test_pods_that_need_more_workers(command, here, spread):
     (here / "apart.yaml").write_text(SPREAD.partition("      topologySpreadConstraints")[0] + APART)
     more = "assume 4 worker nodes"
 
-    assert f"{more}: clusterproof check -f apart.yaml --workers 4" in command("check", "-f", "apart.yaml", *LOST).out
+    assert f"{more}: clusterproof check apart.yaml --workers 4" in command("check", "-f", "apart.yaml", *LOST).out
     assert more not in command("check", "-f", "apart.yaml", "--workers", "3", *LOST).out
     assert more not in command("check", "-f", spread, *QUICK).out
 
@@ -129,7 +129,8 @@ def test_a_python_target_that_needs_more_workers(command, here):
 @pytest.mark.slow
 def test_a_managed_control_plane_can_be_stopped(command, spread):
     """The fault stop-control-plane also works for a managed control plane, and the workloads keep running."""
-    ran = command("check", "-f", spread, "--workers", "2", "--property", "replicas-converge", "--strict", "-v")
+    words = ("--workers", "2", "--fault", "stop-control-plane=1", "--property", "replicas-converge")
+    ran = command("check", "-f", spread, *words, "--strict", "-v")
 
     assert ran.code == 0
     assert "stop-control-plane once" in " ".join(ran.out.split())

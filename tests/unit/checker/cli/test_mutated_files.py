@@ -73,7 +73,7 @@ def traces(tmp_path_factory: pytest.TempPathFactory) -> list[Any]:
     run_command("check", "philosophers", "--set", "n=3", "--out", str(directory))
     faults = ("--fault", "stop-control-plane=0", "--fault", "crash-container=0", "--fault", "crash-node=1")
     words = ("--property", "entry-point-reachable", "--slicing", "off", "--bound", "depth=1")
-    run_command("check", *faults, *words, "--out", str(directory))
+    run_command("check", "hello-server", *faults, *words, "--out", str(directory))
     found = [json.loads(path.read_text(encoding="utf-8")) for path in sorted(directory.glob("*.json"))]
     assert len(found) >= 2
     return found

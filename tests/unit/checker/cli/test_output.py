@@ -121,7 +121,7 @@ def test_an_interrupt_in_a_callback_is_not_lost() -> None:
 @pytest.mark.parametrize("seconds", [0.15, 0.4])
 def test_an_interrupt_at_the_start_is_one_line(here: Path, seconds: float) -> None:
     """Ctrl-C while the program is loading prints no traceback."""
-    with subprocess.Popen([*COMMAND, "check"], cwd=here, stdout=-1, stderr=-1, text=True) as running:
+    with subprocess.Popen([*COMMAND, "check", "shop"], cwd=here, stdout=-1, stderr=-1, text=True) as running:
         try:
             running.wait(seconds)
         except subprocess.TimeoutExpired:

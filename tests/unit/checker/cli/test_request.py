@@ -37,9 +37,11 @@ REQUESTS = st.builds(
 @given(REQUESTS)
 def test_the_command_line_says_the_same_again(request: Request) -> None:
     """The command that a report prints gives the same request."""
-    words = shlex.split(command_of(request))[1:]
+    options = parse(shlex.split(command_of(request))[1:])
+    assert options.paths == [*filter(None, [request.target]), *request.manifests]
+    options.target, options.filename = request.target, [*request.manifests]  # which is which depends on the files
 
-    assert request_of(parse(words)) == request
+    assert request_of(options) == request
 
 
 @pytest.mark.parametrize(

@@ -214,11 +214,13 @@ def test_a_file_with_only_answers(drill):
 
 
 @pytest.mark.slow
-def test_the_example_is_named_if_the_file_is_missing(drill):
+def test_no_example_answers_if_the_file_is_missing(drill):
     """A repository that has lost its file must not seem to pass."""
     write({".git/config": ""})
 
-    assert "of the built-in example" in drill("--placements", "0").said
+    ran = drill("--placements", "0")
+
+    assert (ran.code, "there are no manifests" in ran.said) == (2, True)
 
 
 def test_kinds_are_relative_to_the_file(drill):
