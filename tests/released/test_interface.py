@@ -25,6 +25,8 @@ GONE_CODES = {"unsearched-event"}
 """The codes that no run gives any more, as the changelog says."""
 UPGRADE_STEPS = {"0.10.0-no-events": "--fault crash-container=1"}
 """What the changelog adds to a command of the lists of JSON keys."""
+GONE_KEYS = {"0.10.0-no-events": ("unrecovered", "diagnostics[]", "properties[].limits")}
+"""The beginnings of the keys with which that command warned of an event, which the default question now fails for."""
 
 each_release = pytest.mark.parametrize("release", WITH_PROGRAMS)
 
@@ -137,7 +139,8 @@ def commands_with_keys():
             code, words = command.split(" ", 1)
             label = f"{release}-{name}"
             words = f"{words} {UPGRADE_STEPS.get(label, '')}"
-            yield pytest.param(release, words, int(code), " ".join(paths).split(), id=label)
+            kept = [each for each in " ".join(paths).split() if not each.startswith(GONE_KEYS.get(label, ()))]
+            yield pytest.param(release, words, int(code), kept, id=label)
 
 
 @pytest.mark.parametrize(("release", "words", "code", "paths"), [*commands_with_keys()])

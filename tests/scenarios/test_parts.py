@@ -72,7 +72,7 @@ def test_all_parts_together(documents: Sequence[str], words: Sequence[str], coun
 def test_a_part_says_what_it_leaves_to_others() -> None:
     """A part names its number and how much it does; one without work succeeds and says why."""
     write(workload("web"), workload("db"))
-    words = ("k8s.yaml", "--property=replicas-converge")
+    words = ("k8s.yaml", "--workers=2", "--property=replicas-converge")
     first, idle = run_command(*CHECK, *words, "--part=1/2"), run_command(*CHECK, *words, "--part=3/3")
 
     assert "1 of 2, with 1 of 2 searches; the other parts do the rest" in first.out
@@ -99,7 +99,7 @@ def test_large_groups_come_first() -> None:
 def test_findings_of_earlier_parts() -> None:
     """The files of all parts of an earlier check are the baseline for any later part, however it is divided."""
     write(CANNOT, workload("web"))
-    words = ("k8s.yaml", "--fault=crash-container=1", "--property=replicas-converge")
+    words = ("k8s.yaml", "--workers=2", "--property=replicas-converge")
     for number in (1, 2):
         run_command(*CHECK, *words, f"--part={number}/2")
         Path("run.json").rename(f"{number}.json")

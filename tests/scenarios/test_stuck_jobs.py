@@ -4,11 +4,10 @@ from __future__ import annotations
 
 import pytest
 from support.harness.commands import run_on
-from support.kubernetes.builder import claim, mounts, nodes, workload
+from support.kubernetes.builder import claim, mounts, workload
+from support.kubernetes.full_nodes import nodes
 
 pytestmark = [pytest.mark.slow, pytest.mark.usefixtures("in_empty_folder")]
-
-PROVE = "prove --cores=1 --try-fixes=off"
 
 
 def job(cpu="100m", **pod):
@@ -34,7 +33,7 @@ PAIRS = {
 @pytest.mark.parametrize("name", PAIRS)
 def test_a_job_without_a_node_fails(name):
     """The workload beside it keeps its proofs, and the mended version passes."""
-    flawed, mended = (run_on(PROVE, workload(), *objects) for objects in PAIRS[name])
+    flawed, mended = (run_on("prove", workload(), *objects) for objects in PAIRS[name])
 
     assert (flawed.code, mended.code) == (1, 0)
     assert ("error", "jobs-finish") in flawed.diagnostics
