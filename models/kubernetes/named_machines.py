@@ -11,7 +11,7 @@ from __future__ import annotations
 import enum
 import re
 import typing
-from collections.abc import Callable, Collection, Iterator
+from collections.abc import Callable, Collection, Iterable, Iterator
 from functools import lru_cache
 from types import FunctionType, ModuleType
 from typing import Any
@@ -81,8 +81,11 @@ def _texts_of(root: Callable[..., Any]) -> dict[FunctionType, set[str]]:
 
 def _members_of(hint: Any) -> Iterator[str]:
     """The texts of a Literal or an Enum."""
-    is_enum = isinstance(hint, type) and issubclass(hint, enum.Enum)
-    members = typing.get_args(hint) if typing.get_origin(hint) is typing.Literal else [*hint] if is_enum else ()
+    members: Iterable[Any] = ()
+    if typing.get_origin(hint) is typing.Literal:
+        members = typing.get_args(hint)
+    elif isinstance(hint, enum.EnumType):
+        members = hint.__members__.values()
     return (each for each in members if isinstance(each, str))
 
 
