@@ -6,7 +6,7 @@ from collections.abc import Iterable, Iterator
 from functools import cached_property
 from typing import Any, Generic, TypeVar
 
-from attrs import evolve, field
+from attrs import asdict, evolve, field
 
 from clusterproof.claims import StepInfo
 from clusterproof.components import Action, unbounded
@@ -115,7 +115,9 @@ class Machine(Generic[S]):
         if not constraint:
             system = evolve(system, constraint=None)
         if not budgets:
-            system = evolve(system, budgets={action: limit and unbounded for action, limit in system.budgets.items()})
+            # A copy of a cluster refuses larger budgets for the sake of its proofs, but a machine proves nothing.
+            lifted = {action: limit and unbounded for action, limit in system.budgets.items()}
+            system = System(**{**asdict(system, recurse=False), "budgets": lifted})
         self.system = system
         self._tables = ValueTables(system)
         self._calls = tuple(_call_of(instance) for instance in self._compiled.instances)

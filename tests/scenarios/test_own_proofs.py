@@ -10,12 +10,13 @@ import attrs
 import pytest
 from support.kubernetes.builder import scaled_object, service, workload
 
-from clusterproof import Claims, Component, always, claim, require, state, step, weak
+from clusterproof import Claims, Component, always, claim, require, state, step, unbounded, weak
 from clusterproof.checker.cli import main
 from clusterproof.checker.k8s.recovery.searches import large_searches
 from clusterproof.limits import LimitKind
 from clusterproof.testing import (
     Cluster,
+    Machine,
     PodId,
     PropertyFailed,
     UsageError,
@@ -120,6 +121,12 @@ def test_a_built_cluster_keeps_its_clock_and_its_faults(name, message, is_copied
     value = "untimed" if name == "timing" else {**system.budgets, built_in("fault.fail_probe"): 1}
     with pytest.raises(UsageError, match=message):
         attrs.evolve(system, **{name: value}) if is_copied else setattr(system, name, value)
+
+
+def test_a_machine_may_lift_the_budgets_of_a_cluster():
+    """It takes single steps, and proves nothing."""
+    machine = Machine(system_from(manifests=[workload(replicas=1)]), budgets=False)
+    assert machine.system.budgets[built_in("fault.stop_control_plane")] is unbounded
 
 
 def test_an_assigned_component_joins_as_in_a_copy():
