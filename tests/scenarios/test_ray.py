@@ -37,6 +37,8 @@ IMPATIENT = "signal.signal(signal.SIGUSR1, lambda *_: setattr(cluster, 'SILENT_S
 """After this signal, a check waits only a second for its cluster. Before it, Ray may take its time to start."""
 
 OF_THE_RUN = re.compile(r'"(seconds|peak_mib)": [0-9.]+')
+ONE_SEARCH = "--fault=crash-container=1"
+"""Each group has one search for a named fault. With events, the number of tasks depends on their speed."""
 ENDLESS = ["--fault=crash-container=9", "--fault=reboot-node=9", "--fault=stop-control-plane=9"]
 
 
@@ -64,7 +66,7 @@ def groups(tmp_path_factory: pytest.TempPathFactory) -> list[str]:
 def local(nodes, groups, tmp_path_factory: pytest.TempPathFactory) -> tuple[dict, dict[str, str]]:
     """The result and the traces of a check of these workloads on one machine."""
     with chdir(tmp_path_factory.mktemp("local")):
-        result, traces = ended(start(nodes, *groups, "--out=out"))[0], written_traces()
+        result, traces = ended(start(nodes, *groups, ONE_SEARCH, "--out=out"))[0], written_traces()
     assert traces
     return result, traces
 
@@ -94,7 +96,7 @@ def test_groups(nodes, groups, local):
 
     The tests of lost nodes use the two other kinds of address.
     """
-    there, said = ended(start(nodes, *groups, "--out=out", "--ray=auto"))
+    there, said = ended(start(nodes, *groups, ONE_SEARCH, "--out=out", "--ray=auto"))
 
     assert "3 tasks ran on the cluster" in said, said
     assert (there, written_traces()) == local
@@ -123,14 +125,14 @@ def test_a_drill(nodes, groups):
 
 def test_stop_at_first(nodes, groups):
     """After the first refutation, the same searches count as on one machine."""
-    words = [*groups, "--stop-at-first"]
+    words = [*groups, ONE_SEARCH, "--stop-at-first"]
 
     assert ended(start(nodes, *words, "--ray=auto"))[0] == ended(start(nodes, *words))[0]
 
 
 def test_nothing_to_send(nodes):
     """A check that needs only one search says that it ran here."""
-    result, said = ended(start(nodes, "--fault=crash-container=0", "--ray=auto"))
+    result, said = ended(start(nodes, "hello-server", "--fault=crash-container=0", "--ray=auto"))
 
     assert result["exit_code"] == 0
     assert "this machine did the check" in said
@@ -162,7 +164,7 @@ def test_time_limit(nodes, groups):
 def test_a_worker_dies(groups, local):
     """If one of two workers is killed during a search, the other one repeats it."""
     with ray_nodes.started() as nodes:
-        check = start(nodes, *groups, "--out=out", "--ray", nodes.client_address)
+        check = start(nodes, *groups, ONE_SEARCH, "--out=out", "--ray", nodes.client_address)
         nodes.when_busy(kill=("busy",))
         there, said = ended(check)
 
@@ -174,7 +176,7 @@ def test_a_worker_dies(groups, local):
 def test_the_cluster_is_lost(groups, local, lost):
     """Without any worker, or without the head, the check says so and does the rest itself."""
     with ray_nodes.started() as nodes:
-        check = start(nodes, *groups, "--out=out", "--ray", nodes.address, before=IMPATIENT)
+        check = start(nodes, *groups, ONE_SEARCH, "--out=out", "--ray", nodes.address, before=IMPATIENT)
         nodes.when_busy(kill=lost)
         check.send_signal(signal.SIGUSR1)
         there, said = ended(check)
@@ -188,7 +190,9 @@ def test_another_version(nodes, tmp_path):
     package = copy_package(tmp_path / "other")  # not in the working directory, which Ray gives to its workers
     with (package / "models/kubernetes/cluster.py").open("a") as source:
         source.write("CHANGED = True\n")
-    result, said = ended(start(nodes, "--ray=auto", before=f"sys.path.insert(0, {str(package.parent)!r})"))
+    result, said = ended(
+        start(nodes, "hello-server", "--ray=auto", before=f"sys.path.insert(0, {str(package.parent)!r})")
+    )
 
     assert result == {"exit_code": 2}
     assert "a node does not have this version of clusterproof" in said
@@ -197,7 +201,7 @@ def test_another_version(nodes, tmp_path):
 def test_nobody_listens(nodes):
     """An address without a cluster is refused in one line."""
     address = f"ray://{ray_nodes.HOST}:{ray_nodes.free_port()}"
-    result, said = ended(start(nodes, "--ray", address))
+    result, said = ended(start(nodes, "hello-server", "--ray", address))
 
     assert result == {"exit_code": 2}
     assert re.fullmatch(f"clusterproof: --ray {address}: Connection refused; name a running cluster .*\n", said)
