@@ -272,7 +272,7 @@ def alternatives(need: str) -> set[str]:
 
 
 def _row_of(search: SearchState, state: int | str) -> str:
-    return state if isinstance(state, str) else search.path(state).rows[-1]
+    return state if isinstance(state, str) else search.row(state)
 
 
 def lasso_of(

@@ -131,6 +131,10 @@ class SearchState:
         """The shortest path to a state; of several, one with the fewest faults."""
         raise NotImplementedError
 
+    def row(self, state: int) -> str:
+        """The last row of that path, without the cost of the whole path for each state of a long loop."""
+        raise NotImplementedError
+
     def stop_before_level(self, *, decided: bool, refuted: bool) -> None:
         """Raise Cut if the next level need not or must not be expanded."""
         if decided:
@@ -222,6 +226,10 @@ class Search(SearchState):
             state = self._parents[state]
             rows.append(self.rows[state])
         return Path(steps=tuple(reversed(steps)), rows=tuple(reversed(rows)))
+
+    def row(self, state: int) -> str:
+        """See `SearchState`."""
+        return self.rows[state]
 
     # ---------------------------------------------------------------- states
     def _add(self, row: str, parent: int, taken: int, faults: int, *, initial: bool = False) -> int:

@@ -63,6 +63,7 @@ class SearchData(SearchState):
     """The fingerprints of the frontier."""
     chunk: int = field(init=False, default=FIRST_CHUNK)
     """The number of rows that are expanded at once."""
+    _known_rows: dict[int, str] = field(init=False, factory=dict)
 
     def __attrs_post_init__(self) -> None:
         wide, classes = self.options.fingerprint_bits > 64, self.classes
@@ -99,6 +100,10 @@ class SearchData(SearchState):
     def path(self, state: int) -> Path:
         """The shortest path to a state; of several, one with the fewest faults."""
         return self.trail.path(state)
+
+    def row(self, state: int) -> str:
+        """See `SearchState`. `lasso_of` repeats each step with the function itself, so it notices an impure one."""
+        return self.trail.row(state, self._known_rows)
 
     # ---------------------------------------------------------------- for the expansion
     def orbit_arrays(self, orbits: OrbitArrays) -> Orbits:
