@@ -43,9 +43,10 @@ def refuse_pod_in_own_field(c: Cluster, action: str) -> None:
     if not is_recorded:
         return
     root = node_of(cast("View", c))
-    recorder = root.reader.recorder
-    written = {*recorder.writes, *recorder.replaced()}
-    for name, of_field in own_fields(root.shape.cls).items():
+    if not (fields := own_fields(root.shape.cls)):
+        return
+    written = root.reader.recorder.assigned_slots()
+    for name, of_field in fields.items():
         for path, hint, value in _written_values(c, root.shape, name, of_field, written):
             for part in () if PodId in types_in(hint) else everything_in(value):
                 if isinstance(part, str) and part in c.scope.all_pods and not _is_meant(c, part, hint):
