@@ -113,6 +113,23 @@ class LimitKind(Enum):
         "the event `worker-lost` in a cluster of one node. The table of events shows `may wait`.",
         "you cannot lose your only {detail}, because its pods would wait until it returns",
     )
+    HOST_FOLDER = (
+        Effect.IS_NAMED,
+        (
+            "that a new pod may get another node, where a writable hostPath is empty or missing. DaemonSets, sockets, "
+            "devices and the folders of the system, such as `/var/log`, do not count."
+        ),
+        "{about} is assumed to find its data in the hostPath {detail} on every node",
+    )
+    SAME_FILES = (
+        Effect.IS_NAMED,
+        (
+            "what happens if a rollout starts the successor of a single pod on the ReadWriteOnce claim or the "
+            "hostPath to which that pod still writes. A program that locks its files never becomes ready, and one "
+            'that does not may damage them. The annotation `clusterproof/may-run-twice: "true"` lifts this caveat.'
+        ),
+        "{about} is assumed to work while its old and its new pod write the same files in {detail}",
+    )
     LIKELY_LEADER = (
         Effect.IS_NAMED,
         (

@@ -73,6 +73,8 @@ class PersistentVolume:
     """The nodes that can use it; None for all."""
     is_loose_host_path: bool = False
     """Whether it is a hostPath without node affinity, which is another folder on each node."""
+    host_folder: str = field(default="", repr=False)
+    """The path of a hostPath, unless that is a folder of the system."""
     is_local: bool = False
     """Whether it is on the disk of one node, however many nodes have the labels that it asks for."""
     source: Source

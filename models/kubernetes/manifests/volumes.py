@@ -10,8 +10,10 @@ from collections.abc import Collection
 from attrs import evolve
 
 from clusterproof.models.kubernetes.api import PodSpec
+from clusterproof.models.kubernetes.api.written import at, items_of, plain
 from clusterproof.models.kubernetes.decisions.admission import ledger
 from clusterproof.models.kubernetes.manifests.fields import Fields
+from clusterproof.models.kubernetes.manifests.host_folders import data_folder
 from clusterproof.models.kubernetes.manifests.rules import at_most_one_of, refuse_repeats
 
 ROOT_CERTIFICATE = "kube-root-ca.crt"
@@ -48,11 +50,27 @@ def with_volumes(read: PodSpec, spec: Fields, made_claims: Collection[str]) -> P
             claim.close()
         volume.close()
     return evolve(
-        read,
+        _with_writes(read, spec, volumes, made_claims) if volumes or made_claims else read,
         config_map_volumes=tuple(dict.fromkeys(config_maps)),
         claims=tuple(dict.fromkeys(claims)),
         has_empty_dir=has_empty_dir,
         has_host_path=any(volume.has("hostPath") for volume in volumes),
+    )
+
+
+def _with_writes(read: PodSpec, spec: Fields, volumes: list[Fields], made_claims: Collection[str]) -> PodSpec:
+    """The spec with the claims and the folders of its node that some container mounts without readOnly."""
+    pod = plain(spec.node)
+    containers = (each for key in ("initContainers", "containers") for each in items_of(at(pod, key)))
+    mounts = (e for each in containers for key in ("volumeMounts", "volumeDevices") for e in items_of(at(each, key)))
+    names = [at(each, "name") for each in mounts if at(each, "readOnly") is not True]
+    written = [plain(each.node) for each in volumes if each.text("name", "") in names]
+    sources = (at(each, "persistentVolumeClaim") for each in written)
+    claims = (str(at(each, "claimName")) for each in sources if each and at(each, "readOnly") is not True)
+    return evolve(
+        read,
+        written_host_folders=tuple(filter(None, (data_folder(at(each, "hostPath")) for each in written))),
+        written_claims=(*claims, *(each for each in made_claims if each in names)),
     )
 
 

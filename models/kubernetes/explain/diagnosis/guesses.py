@@ -73,7 +73,7 @@ def _on_a_local_disk(c: Cluster, p: PodId, claim: ClaimScope) -> str:
     """The check passes on a local disk, but the model cannot see what two pods do to the same files."""
     workload = workload_of(c.scope, p, c.pods[p].owner)
     if workload and workload.replicas == 1 and workloads_with(c, claim.pods) == (workload.name,):
-        return "The rollout then finishes, but the old and the new pod use the same files at once."
+        return "The rollout may still hang, because the old and the new pod then use the same files at once."
     return "The pods then share one node, and use the same files at once."
 
 
