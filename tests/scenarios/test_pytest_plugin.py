@@ -52,6 +52,17 @@ def test_an_item_per_property_and_object(pytester: pytest.Pytester) -> None:
     )
 
 
+def test_a_mark_can_skip_an_item(pytester: pytest.Pytester) -> None:
+    """A conftest.py skips the tests of a check file like any others, and the rest still runs."""
+    hook = "def pytest_collection_modifyitems(items):\n    items[0].add_marker(pytest.mark.skip(reason='too slow'))"
+    pytester.makeconftest(f"import pytest\n{hook}")
+
+    done = run_apart(pytester, "-rs")
+
+    done.assert_outcomes(passed=3, skipped=1)
+    done.stdout.fnmatch_lines(["SKIPPED*web.clusterproof.yaml*too slow"])
+
+
 def test_what_is_out_of_scope_is_skipped(pytester: pytest.Pytester) -> None:
     """A property outside of the scope is skipped with the reason, unless the check file selects it by name."""
     crash = "faults: {crash-container: 1}\n"

@@ -12,6 +12,7 @@ from support.kubernetes.builder import (
     app,
     as_text,
     autoscaler,
+    budget,
     node,
     quota,
     requests,
@@ -147,6 +148,20 @@ def test_a_terminating_pod_admits_no_successor() -> None:
 
     assert codes_of(run_on(command, slow, gate_on("pods", "CREATE"))) == {"pod-refused"}
     assert run_on(command, slow, gate_on("pods", "CREATE", **ELSEWHERE)).code == 0
+
+
+@pytest.mark.parametrize("budgets", [[], [budget(maxUnavailable=1)]], ids=["no budget", "a charged budget"])
+def test_a_webhook_on_deletions_stops_no_eviction(budgets: list[Object]) -> None:
+    """While the webhook is down, a drain still stops the only pod of a Service, and spares one of two with a budget."""
+    command = ["check", "--event=drain", "--property=service-available", "--try-fixes=off", "--workers=2"]
+    down = app("gate", replicas=0), gate_on("pods", "DELETE", **ONLY_WEB)
+
+    def verdict(*objects: Object) -> str:
+        results = run_on(command, *objects, *down).data["properties"]
+        return next(each["verdict"] for each in results if each["object"] == "Service/web")
+
+    assert verdict(app(), *budgets) == "REFUTED"
+    assert verdict(app(replicas=2, pod=apart()), budget(maxUnavailable=1)) == "PROVED"
 
 
 RECREATED = app("gate", strategy={"type": "Recreate"})

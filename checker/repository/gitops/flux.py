@@ -18,7 +18,14 @@ from clusterproof.checker.repository.gitops.overlays import components_in, overl
 from clusterproof.checker.repository.gitops.variables import Variables
 from clusterproof.checker.repository.globs import is_ignored
 from clusterproof.checker.repository.helm.helm import Release, render_release
-from clusterproof.checker.repository.helm.helm_values import Key, assignments, key_of, merged_values, set_value
+from clusterproof.checker.repository.helm.helm_values import (
+    Key,
+    as_values,
+    assignments,
+    key_of,
+    merged_values,
+    set_value,
+)
 from clusterproof.checker.repository.helm.own_charts import stand_in_for
 from clusterproof.checker.repository.helm.remote_charts import RemoteChart, pulled
 from clusterproof.checker.repository.helm.standalone_charts import MAX_RELEASE_NAME
@@ -167,7 +174,7 @@ class Flux:
         for name in (each.text() for each in spec.items("valuesFiles")):
             root = pulled(workspace, source) if isinstance(source, RemoteChart) else source
             if (root / name.lstrip("/")).exists() or spec.value("ignoreMissingValuesFiles") is not True:
-                yield workspace.document(folder_in(workspace, root, name))
+                yield as_values(workspace.document(folder_in(workspace, root, name)))
 
     def _chart_spec(self, deployer: Resource) -> Resource:
         """The spec of a release's HelmChart, which may be an object of its own."""
@@ -300,7 +307,7 @@ def _layers_of(
                 targets.append((key, text))
                 parts.append(Resource.of_value(value, text.source))
         else:
-            parts = [each for each in text.embedded()[:1] if each.keys()]
+            parts = [each for each in text.embedded()[:1] if as_values(each).keys()]
             result = reduce(merged_values, (each.value() for each in parts), result)
             layers += parts
         for each in parts if reference.kind == "Secret" else ():

@@ -9,6 +9,9 @@ import re
 from collections.abc import Sequence
 from typing import Any, cast
 
+from clusterproof.models.kubernetes.manifests.errors import ManifestError
+from clusterproof.models.kubernetes.manifests.resources import Resource
+
 MAX_INDEX = 65_536
 """Helm's limit."""
 
@@ -18,6 +21,14 @@ _TEXT = r"(?:[^\\%s]|\\.)*+"
 _ASSIGNMENT = re.compile(rf"({_TEXT % '=,'})=(?:{{({_TEXT % '}'})}}|({_TEXT % ','}))(?:,|\Z)", re.DOTALL)
 _KEY_PART = re.compile(r"\.?((?:[^\\.\[]|\\.)++)|\[(\d{1,9})]")
 _WORDS = {"true": True, "false": False, "null": None}
+
+
+def as_values(document: Resource) -> Resource:
+    """A document of values. Raises ManifestError if it is neither empty nor a mapping, because Helm refuses that."""
+    if isinstance(document.value(), dict | None):
+        return document
+    advice = "write lines such as `replicas: 2`, with an ordinary space after the colon"
+    raise ManifestError(document.file, document.node.line, "values", f"must be a mapping; {advice}")
 
 
 def merged_values(below: Any, above: Any) -> Any:

@@ -100,6 +100,9 @@ def delete_pod(c: Cluster, p: PodId, *, asks_webhooks: bool = True) -> None:
     """DELETE a pod gracefully: it stays, marked, until its kubelet has stopped it and no finalizer holds it.
 
     Not enabled if it is already being deleted. Source: pkg/registry/core/pod/strategy.go (CheckGracefulDelete).
+
+    asks_webhooks: false for an eviction, whose handler deletes from the store, past the webhooks on DELETE. Source:
+    pkg/registry/core/pod/storage/eviction.go (addConditionAndDeletePod)
     """
     pod = require(c.pods.get(p))
     require(not pod.deleting)
