@@ -6,6 +6,7 @@ from collections import Counter
 from collections.abc import Iterator, Sequence
 
 from clusterproof.checker.reports.conclusion.answers import is_expected
+from clusterproof.checker.reports.conclusion.flux_controllers import FLUX, flux_controllers
 from clusterproof.checker.reports.conclusion.reason import OF_STRICT, Reason
 from clusterproof.checker.reports.conclusion.report_data import ReportData
 from clusterproof.checker.reports.diagnostics.diagnostic import Diagnostic, Level
@@ -24,12 +25,15 @@ def first_line(outcome: ReportData, diagnostics: Sequence[Diagnostic]) -> str:
     """The result, the number of workloads, the environment, the events, and how much was not read."""
     broken = {name for each in outcome.breakage.breaks if each.fails for name in each.workloads}
     workloads = _workloads(outcome) | broken
-    text = counted(len(workloads), "affected workload" if outcome.since else "workload")
-    text += f" in {outcome.environment}" if outcome.environment else ""
     word, is_open = outcome.conclusion.word, outcome.conclusion.reason is Reason.UNDETERMINED
     named = {e.about for e in outcome.answers if e.after and e.fails and (is_open or e.state == "finding")}
     named.update(name for each in outcome.judgement.mistakes if each.fails for name in each.mistake.workloads)
-    if failing := workloads & (named | broken):
+    failing = workloads & (named | broken)
+    flux = (workloads & flux_controllers(outcome)) - failing
+    text = counted(len(workloads - flux), "affected workload" if outcome.since else "workload")
+    text += f" and {FLUX}" if flux and not failing else ""
+    text += f" in {outcome.environment}" if outcome.environment else ""
+    if failing:
         verb, has = ("is", "has") if len(failing) == 1 else ("are", "have")
         state = f"{verb} UNDETERMINED" if is_open else f"{has} an error"
         text = f"{len(failing):,} of {text} {state}"

@@ -6,6 +6,7 @@ from collections.abc import Iterator, Sequence
 from typing import NamedTuple
 
 from clusterproof.checker.reports.conclusion.answers import all_findings
+from clusterproof.checker.reports.conclusion.flux_controllers import FLUX, flux_controllers
 from clusterproof.checker.reports.conclusion.headline import added_faults
 from clusterproof.checker.reports.conclusion.report_data import ReportData
 from clusterproof.checker.reports.terminal.proof_basis import merged_limits
@@ -58,9 +59,24 @@ def table_rows(outcome: ReportData) -> tuple[list[str], list[Row]]:
     return events, sorted(rows)
 
 
+def _short_rows(outcome: ReportData) -> list[Row]:
+    """The rows that were asked about. Those of Flux's controllers that pass become one, with their weakest words."""
+    rows, flux = [each for each in table_rows(outcome)[1] if set(each.words) != {NOT_ASKED}], flux_controllers(outcome)
+    passing = [each for each in rows if each.name in flux and each.rank >= _HAS_LIMIT]
+    if len(passing) < 2:
+        return rows
+
+    def strength(word: str) -> tuple[bool, bool, bool]:
+        return word == NOT_ASKED, word == Verdict.PROVED.value, word != MAY_WAIT
+
+    words = tuple(min(column, key=strength) for column in zip(*(each.words for each in passing), strict=True))
+    name = FLUX if len(passing) == len(flux) else "Flux's other controllers"
+    return [*(each for each in rows if each not in passing), Row(_IS_FINE, name, words)]
+
+
 def fits_a_screen(outcome: ReportData) -> bool:
     """Whether the first screen has a row for every workload."""
-    return len({each.workload for each in outcome.result.cells if each.word != NOT_ASKED}) <= MAX_ROWS
+    return len(_short_rows(outcome)) <= MAX_ROWS
 
 
 def event_table(outcome: ReportData, *, is_whole: bool) -> Iterator[str]:
@@ -68,11 +84,7 @@ def event_table(outcome: ReportData, *, is_whole: bool) -> Iterator[str]:
     events, rows = table_rows(outcome)
     if not is_whole:
         failing = {each.about for each in outcome.answers if each.after and each.fails}
-        rows = (
-            [e for e in rows if set(e.words) != {NOT_ASKED}]
-            if fits_a_screen(outcome)
-            else [e for e in rows if e.name in failing]
-        )
+        rows = _short_rows(outcome) if fits_a_screen(outcome) else [e for e in rows if e.name in failing]
     shown = [each for number, each in enumerate(rows) if is_whole or number < MAX_ROWS or each.rank == _FAILS]
     if shown:
         terminal = outcome.terminal.with_full_names if is_whole else outcome.terminal

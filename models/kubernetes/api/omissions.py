@@ -89,6 +89,16 @@ class Omission:
         return self.reason in (Reason.REMOTE, Reason.NEVER_FETCHED)
 
     @property
+    def needs_fetch(self) -> bool:
+        """Whether --fetch would download it."""
+        return self.reason is Reason.REMOTE
+
+    @property
+    def lacks_download(self) -> bool:
+        """Whether it is remote, or its download has failed."""
+        return self.is_remote or self.reason is Reason.DOWNLOAD
+
+    @property
     def is_unread(self) -> bool:
         """Whether its objects are unknown. The others were read, and only some field or pod of theirs is left out."""
         return self.reason not in (Reason.FIELD, Reason.OPERATOR, Reason.INTERRUPTED)

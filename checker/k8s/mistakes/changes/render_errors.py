@@ -1,11 +1,12 @@
 """Sorts the errors of rendering in two versions by whether the change has caused them."""
 
 import re
-from collections.abc import Sequence
+from collections.abc import Iterator, Sequence
 
 from clusterproof.checker.k8s.mistakes.changes.deployers import lineage
 from clusterproof.checker.k8s.mistakes.changes.version import UnitKey, Version
 from clusterproof.checker.repository.helm.helm import asks_for_values
+from clusterproof.checker.repository.own_workloads import has_own_workloads
 from clusterproof.checker.repository.units import FILES, Rendered
 from clusterproof.data_classes import frozen
 from clusterproof.models.kubernetes.api.omissions import Omission, Reason
@@ -31,9 +32,18 @@ def render_errors(old: Version, new: Version) -> RenderErrors:
         for error in _errors(unit, new):
             is_known = _was_failing(key, error, old, new) or (key not in old.units and _is_excused(error))
             (known if is_known else caused).append(error)
+    caused += _made_remote(old, new)
     omitted = (each for side in (old, new) for each in side.manifests.omitted)
     downloads = {each.detail: each for each in omitted if each.reason is Reason.DOWNLOAD}
     return RenderErrors(new=caused, known=known, downloads=[*downloads.values()])
+
+
+def _made_remote(old: Version, new: Version) -> Iterator[Omission]:
+    """The downloads without which the main part is no longer read. The other workloads must not pass for it."""
+    main = {unit for each in new.folders.values() for unit in each.main_part}
+    for key, unit in new.units.items():
+        if unit in main and key in old.units and has_own_workloads([old.units[key]]):
+            yield from (each for each in unit.omitted if each.is_remote)
 
 
 def _errors(unit: Rendered, version: Version) -> list[Omission]:

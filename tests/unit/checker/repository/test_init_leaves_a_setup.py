@@ -337,15 +337,15 @@ def test_init_with_fetch_counts_the_remote_workloads(server):
 @needs_helm
 @needs_kustomize
 def test_a_source_that_only_needs_fetch_is_not_broken(server):
-    """It stays in the file, and the screen says that a fork gets no answer."""
+    """It stays in the file. A fork cannot download it, and gets the answer that `prove` gave without the file."""
     publish(server)
     item = {"name": "db", "repo": server.url, "version": "1.0.0", "releaseName": "a"}
     item["valuesInline"] = {"web": {"replicas": 2}, "needed": 1}
     screen = init(MAIN | {"k8s/store/kustomization.yaml": yaml.safe_dump({"helmCharts": [item]})})
 
-    assert {"kustomization": "k8s/store"} in declared()["sources"]
-    assert "pull request from a fork" in screen
-    assert (workflow_codes(), workflow_codes(is_fork=True)) == ([0], [2])
+    assert {"kustomization": "k8s/store", "optional": True} in declared()["sources"]
+    assert "add --fetch" in screen
+    assert (workflow_codes(), workflow_codes(is_fork=True)) == ([0], [0])
 
 
 @pytest.mark.parametrize(
