@@ -33,6 +33,7 @@ from clusterproof.checker.running.trials.fix_trials import (
     patches_of,
     trial_of,
 )
+from clusterproof.checker.running.trials.recovering import without_old_hangs
 from clusterproof.data_classes import define
 from clusterproof.limits import LimitKind
 from clusterproof.suggested_changes import SuggestedChange
@@ -70,7 +71,12 @@ class Trials:
         from clusterproof.models.kubernetes.explain.catalogue.more_nodes import added_nodes  # loads the model
 
         cells = _cells_for_nodes(self.first, traces) if added_nodes(patches_of(traces)) else frozenset[CellKey]()
-        trial = trial_of(traces, self.first, partial(self._checked, cells), self._updated)
+        checked = partial(self._checked, cells)
+
+        def search(changes: Sequence[SuggestedChange]) -> CheckResult:
+            return without_old_hangs(checked(changes), self.subject, traces, partial(checked, ()))
+
+        trial = trial_of(traces, self.first, search, self._updated)
         result = self.results.get((frozenset(trial.changes), cells))
         if result and cells and trial.effect.is_proof:
             return attrs.evolve(trial, reason=f"{trial.reason} {_reservations(self.first, result)}".strip())
@@ -111,7 +117,7 @@ class Trials:
             return "this run is only a part of the check"
         if StoppedBy.MEMORY in stops or (StoppedBy.SECONDS in stops and not self._has_much_time()):
             return "the check has no time or memory left"
-        if self.is_short and len(self.results) >= MAX_CHECKS:
+        if self.is_short and sum(bool(changes) for changes, _ in self.results) >= MAX_CHECKS:
             return "the fixes for other findings came first. Use --try-fixes on to try all fixes"
         return ""
 

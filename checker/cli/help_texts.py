@@ -97,7 +97,7 @@ exit codes:
   0  no counterexample was found
   1  something is REFUTED, the manifests have a MISTAKE, or --overlaps has a finding
   2  wrong arguments or specification
-  3  no counterexample, with --fail-on undetermined; a dump shows something broken now;
+  3  the model has no answer for a part of the input; a dump shows something broken now;
      a workload had no run; a finding was not repeated on the whole cluster;
      --strict found warnings; or --overlaps has not tried every pair
   4  an internal error, or your own code raised an exception or is impure

@@ -15,7 +15,6 @@ from clusterproof.checker.k8s.overlaps.report.whole import Presentation, joined_
 from clusterproof.checker.k8s.overlaps.run import EXAMPLES, Effort, planned_overlaps
 from clusterproof.checker.reports.conclusion.baseline import read_baseline
 from clusterproof.checker.reports.conclusion.expected import ExpectedFindings
-from clusterproof.checker.reports.conclusion.reason import Reason
 from clusterproof.checker.reports.files.destinations import destinations_of, inputs_of
 from clusterproof.checker.reports.files.evidence_files import Evidence
 from clusterproof.checker.reports.report_files import Report
@@ -60,8 +59,5 @@ def searched_overlaps(
     report = overlaps_report(result, how)
     if properties is not None:
         report = joined_reports(report, properties)
-    conclusion = report.conclusion
-    if conclusion.passes and options.fail_on == "undetermined":  # a search proves nothing
-        conclusion = conclusion.with_reason(Reason.UNDETERMINED)
-    last = conclusion.exit_line(unread_count(plan.facts.coverage.omitted))
-    return attrs.evolve(report, conclusion=conclusion, text=f"{report.text}\n{last}\n")
+    last = report.conclusion.exit_line(unread_count(plan.facts.coverage.omitted))
+    return attrs.evolve(report, text=f"{report.text}\n{last}\n")

@@ -18,7 +18,7 @@ from clusterproof.checker.explore.findings import Finding, Key, key_of
 from clusterproof.checker.explore.tally import Tally
 from clusterproof.checker.results.coverage import PROVES_NOTHING, Coverage
 from clusterproof.checker.results.reasons import joined_reasons
-from clusterproof.checker.results.result import CheckResult, PropertyResult
+from clusterproof.checker.results.result import CheckResult, PropertyResult, unless_voided
 from clusterproof.checker.results.result import Exploration as Explored
 from clusterproof.checker.results.stop_reason import StopReason, quoting
 from clusterproof.checker.results.trace import Trace
@@ -111,6 +111,10 @@ def _results(exploration: Exploration) -> list[PropertyResult]:
     if not found and exploration.error:  # with a property, the property reports it
         return [PropertyResult(name="actions", verdict=Verdict.ERROR, reason=exploration.error)]
     first = {key_of(each): each for each in obligations.listed}
+    limits = exploration.context(0).compiled.system.limits
+    found |= {
+        key: unless_voided(found[key], limits(each.prop, each.arguments)) for key, each in first.items() if key in found
+    }
     others = [statuses[0].instance for key, statuses in exploration.findings.statuses.items() if key not in first]
     skipped = {each: result for each, result in obligations.skipped.items() if key_of(each) not in found}
     obligations = attrs.evolve(obligations, listed=[*first.values(), *others], skipped=skipped)

@@ -95,6 +95,16 @@ class PropertyResult(Displayed):
         return PROVES_NOTHING in parts_of(self.reason)
 
     @property
+    def is_voided(self) -> bool:
+        """Whether it is UNDETERMINED because the model leaves something out."""
+        return self.verdict is Verdict.UNDETERMINED and any(each.kind.effect is Effect.VOIDS for each in self.limits)
+
+    @property
+    def is_gap(self) -> bool:
+        """Whether a random search leaves it UNDETERMINED for another reason than chance. A goal may be met by luck."""
+        return self.verdict is Verdict.UNDETERMINED and not self.found_nothing and self.kind != "reachable"
+
+    @property
     def counts_as(self) -> Verdict | None:
         """The verdict for the exit code."""
         return Verdict.PROVED if self.untested or self.is_simulated else self.verdict
@@ -132,6 +142,14 @@ def apply_limits(result: PropertyResult, limits: Iterable[Limit]) -> PropertyRes
         return attrs.evolve(result, verdict=Verdict.UNDETERMINED, reason=joined_reasons(voiding))
     if result.verdict is Verdict.REFUTED:  # a goal that no state meets
         return attrs.evolve(result, reason=joined_reasons([result.reason, *map(str, result.limits)]))
+    return result
+
+
+def unless_voided(result: PropertyResult, limits: Iterable[Limit]) -> PropertyResult:
+    """The result of random runs. That they have found nothing says nothing if a limit would void even a proof."""
+    voiding = tuple(dict.fromkeys(each for each in limits if each.kind.effect is Effect.VOIDS))
+    if voiding and result.found_nothing:
+        return attrs.evolve(result, limits=voiding, reason=joined_reasons(map(str, voiding)))
     return result
 
 
@@ -338,7 +356,12 @@ class CheckResult(Displayed):
         return tuple(trace for trace in self.traces if trace.kind == ERROR_KIND)
 
     def exit_code(self, fail_on: FailOn = "undetermined") -> int:
-        """The exit code for the verdicts alone, without accepted findings, mistakes and unread input."""
+        """The exit code for the verdicts alone, without accepted findings, mistakes and unread input.
+
+        fail_on: "refuted" allows UNDETERMINED. After a random search, it does so only where chance is the reason.
+        """
+        if self.coverage is not None and any(one.is_gap for one in self.properties):
+            fail_on = "undetermined"
         verdicts = [*(one.counts_as for one in self.properties), *(each.verdict for each in self.cells)]
         return exit_code(verdicts, fail_on)
 

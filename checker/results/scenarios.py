@@ -32,7 +32,7 @@ class PlayedScenarios:
     runs: int = 0
     steps: int = 0
     walks: int = 0
-    """The random walks, which only a cluster with a test's own actions gets. They are not among the `runs`."""
+    """The random walks, which need a named fault or a test's own actions. They are not among the `runs`."""
     walked_steps: int = 0
     walked_states: int = 0
     crowded: int = 0

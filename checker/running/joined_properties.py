@@ -27,6 +27,8 @@ def _join(parts: Sequence[PropertyResult]) -> PropertyResult:
     decisive = [one for one in parts if one.verdict is worst]
     if worst in (Verdict.PROVED, None):  # nothing is proved if a part was only simulated
         decisive = [one for one in parts if one.is_simulated] or decisive
+    if any(one.is_voided for one in decisive):  # the runs of another part do not fill that gap
+        decisive = [one for one in decisive if not one.found_nothing]
     return attrs.evolve(
         decisive[0],
         doc=parts[0].doc,

@@ -19,6 +19,8 @@ pytestmark = [pytest.mark.slow, pytest.mark.as_shipped]
 
 BROKEN = {("clusterproof.testing:assert_fixed", "sliced=")}
 """The parameters that are gone. The changelog has the upgrade step for each."""
+GONE_FLAGS = {("explore", "--fail-on")}
+"""The same for the flags of commands."""
 UNLISTED = {"model"}
 """The settings that are still accepted, but have no effect. The changelog names these, too."""
 GONE_CODES = {"unsearched-event"}
@@ -75,7 +77,10 @@ def test_each_name_takes_its_parameters(release):
 @each_release
 def test_each_command_lists_its_flags(release):
     """The help of a command has an entry for each."""
-    missing = {command: missing_flags(command, *flags) for command, flags in listed(release, "flags").items()}
+    missing = {
+        command: missing_flags(command, *(each for each in flags if (command, each) not in GONE_FLAGS))
+        for command, flags in listed(release, "flags").items()
+    }
 
     assert {command: flags for command, flags in missing.items() if flags} == {}
 
@@ -85,6 +90,8 @@ def test_each_flag_takes_its_choices(release):
     """The options before `--help` are parsed, and nothing runs."""
     for line in lines_of(f"{release}/interface/choices.txt"):
         command, flag, *choices = line.split()
+        if (command, flag) in GONE_FLAGS:
+            continue
         words = f"{command} {flag} {{}} --help"
 
         assert [each for each in choices if clusterproof(words.format(each)).code] == [], line

@@ -89,15 +89,6 @@ def test_the_mini_cluster_is_covered(capsys: pytest.CaptureFixture[str]) -> None
 
 
 @pytest.mark.slow
-def test_undetermined_may_fail() -> None:
-    """With --fail-on undetermined, an exploration without a counterexample ends with exit code 3, also in the JSON."""
-    ran = run_command(*EXPLORE, "mini-cluster", *SHORT, "--fail-on", "undetermined")
-
-    assert (ran.code, ran.data["exit_code"], ran.data["exhaustive"]) == (3, 3, False)
-    assert {one["verdict"] for one in ran.data["properties"]} == {"UNDETERMINED"}
-
-
-@pytest.mark.slow
 def test_the_json_says_what_was_covered() -> None:
     """The JSON contains the whole coverage that the report shows."""
     data = run_command(*EXPLORE, "mini-cluster", *SHORT).data
@@ -159,7 +150,6 @@ def test_a_check_file_may_have_ranges(capsys: pytest.CaptureFixture[str]) -> Non
         (["--examples", "1e3"], "--examples 1e3"),
         (["--show", "9" * 30], "--show 999"),
         (["--profile", "fast"], "--profile"),
-        (["--fail-on", "proved"], "--fail-on"),
         (["--bound", "seconds=unbounded"], "--bound seconds=unbounded"),
         (["--set", "n=4..2"], "write the smaller number first"),
         (["--set", "n=1..99"], "contains more than 64 numbers"),

@@ -110,7 +110,6 @@ EXIT_CODES = {
     f"{EXPLORE} stairs.py:sound": 0,
     f"{EXPLORE} stairs.py:flawed": 1,
     f"{EXPLORE} stairs.py:missing": 2,
-    f"{EXPLORE} stairs.py:sound --fail-on=undetermined": 3,
     f"{EXPLORE} stairs.py:raising": 4,
     f"{EXPLORE} {CRASH} -f k8s": 0,
     f"{EXPLORE} {CRASH} -f mistake.yaml": 1,

@@ -4,7 +4,7 @@ from __future__ import annotations
 
 from collections.abc import Collection, Iterator, Mapping, Sequence
 from contextlib import suppress
-from functools import partial
+from functools import cache, partial
 
 import attrs
 from hypothesis.database import ReadOnlyDatabase
@@ -31,6 +31,7 @@ from clusterproof.checker.k8s.recovery.room.witnesses import Witnesses
 from clusterproof.checker.k8s.recovery.scenarios.exploring import WrittenSearch
 from clusterproof.checker.k8s.recovery.scenarios.stage import SEVERAL
 from clusterproof.checker.k8s.recovery.scenarios.walking import STATES_PER_EXAMPLE
+from clusterproof.checker.k8s.recovery.uncovered import verdicts_under
 from clusterproof.checker.k8s.recovery.untraced_shortages import with_untraced_shortages
 from clusterproof.checker.k8s.recovery.usual_placement import with_unusual_placements
 from clusterproof.checker.k8s.recovery.variants import Failure
@@ -55,13 +56,13 @@ from clusterproof.checker.running.joined_properties import joined
 from clusterproof.checker.running.one_search import OneSearch
 from clusterproof.checker.running.trials.fix_trials import NotTried, TryUpdate, trial_of
 from clusterproof.checker.running.trials.random_trials import NO_TIME
+from clusterproof.checker.running.trials.recovering import without_old_hangs
 from clusterproof.checker.search.shared.time_left import TimeLeft
 from clusterproof.data_classes import define
 from clusterproof.deadlines import Overdue
 from clusterproof.excuses import Excuse
 from clusterproof.groups import grouped
 from clusterproof.suggested_changes import SuggestedChange
-from clusterproof.wording import dashed
 
 MIN_TRIAL_EXAMPLES = 100
 PLAYED = (Cover.NOTHING, *SIMULATED_SIZES, Cover.RUN_WITH_GUESS)
@@ -180,8 +181,11 @@ class _SingleEvents:
         cut = self._cut(end) or (quoting("", problem) if problem else None)
         by_question = grouped((each, one) for by, one in found for each in ([by] if by else group.questions))
         result = self._result(group, simulation, by_question, cut)
-        others = self._open_cells(group, simulation, result.properties)
-        return attrs.evolve(result, cells=(*result.cells, *others, *limits, *waiting))
+        unbroken = {each: [*verdicts_under(each, result, simulation, playback)] for each in group.questions}
+        owners = _owners(simulation)
+        others = (part for each, own in unbroken.items() for part in with_cells(group, each, own, owners)[1])
+        properties = (*result.properties, *(one for own in unbroken.values() for one in own if one.is_voided))
+        return attrs.evolve(result, properties=properties, cells=(*result.cells, *others, *limits, *waiting))
 
     def _shortages(self, group: WorkloadGroup) -> list[Failure]:
         """What the pods of the other groups do to it on described nodes."""
@@ -191,16 +195,6 @@ class _SingleEvents:
             self._witnesses.look_for(group, question, group.rows(question))
         found = (each for each in self._witnesses.found if any(map(each.concerns, group.questions)))
         return [each for each in found if not {*each.workloads}.isdisjoint(group.workloads)]
-
-    def _open_cells(
-        self, group: WorkloadGroup, simulation: Simulation, results: Sequence[PropertyResult]
-    ) -> Iterator[EventCell]:
-        """The parts of the cells for the properties that no scenario has broken."""
-        owners = _owners(simulation)
-        for question in group.questions:
-            asked = self.plan.properties_for(group, [question])
-            own = [one for one in results if dashed(one.name) in asked and not one.traces]
-            yield from with_cells(group, question, own, owners)[1]
 
     def _preparation(self, end: float) -> Preparation:
         seconds = 0.0 if self._cut(end) else (end - work_clock.now()) / SHARE_OF_SECONDS
@@ -250,7 +244,12 @@ class ScenarioTrials:
         first = attrs.evolve(self.first, properties=tuple(one for one in self.first.properties if one.traces))
         # The finding of a walk has a summary, too.
         draws = any(each.summary or PLACEMENT in each.run["request"]["settings"] for each in traces)
-        return trial_of(traces, first, partial(self._explored, draws=draws), self.update)
+        explored = cache(partial(self._explored, draws=draws))
+
+        def search(changes: Sequence[SuggestedChange]) -> CheckResult:
+            return without_old_hangs(explored(tuple(changes)), self.subject, traces, partial(explored, ()))
+
+        return trial_of(traces, first, search, self.update)
 
     def _explored(self, changes: Sequence[SuggestedChange], *, draws: bool) -> CheckResult:
         """The failing example comes first if there is a database, and then at least as many as it took to find it."""

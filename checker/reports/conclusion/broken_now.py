@@ -10,7 +10,6 @@ from attrs import evolve
 from clusterproof.checker.reports.conclusion.acceptance import Accepted
 from clusterproof.checker.reports.conclusion.answers import Answer
 from clusterproof.checker.reports.conclusion.cell_answers import Answered
-from clusterproof.checker.reports.conclusion.reason import Reason
 from clusterproof.checker.results.contradiction import Contradiction
 from clusterproof.checker.results.verdict import Verdict
 from clusterproof.wording import series
@@ -42,17 +41,6 @@ def with_broken_now(answered: Answered, found: Sequence[Contradiction], accepted
     if one.broken_now and {*one.broken_now} <= {*own}:  # as a finding, it would hide a real one from a later --baseline
         return evolve(answer, state="not checked", note=note, is_excused=True)
     return answer
-
-
-def failing_if_broken_now(answered: Answered, found: Sequence[Contradiction], accepted: Sequence[Accepted]) -> Answered:
-    """The answer of a random search. That allows UNDETERMINED, but not for what is broken now and not accepted."""
-    answer, one = answered
-    if one.verdict is not Verdict.UNDETERMINED:
-        return answered
-    own = (*one.broken_now, *(each for each in found if each.concerns(answer.about, answer.after)))
-    if all(_entry_for(each.codes, each.about, answer, accepted) for each in own):
-        return answered
-    return Answered(evolve(answer, state="no answer", reason=Reason.UNDETERMINED), one)
 
 
 def is_unresolved(found: Contradiction, answer: Answer, accepted: Sequence[Accepted]) -> bool:

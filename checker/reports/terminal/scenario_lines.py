@@ -18,7 +18,10 @@ _SKIPPED = {
     Skipped.NEW_NODE: "Some scenarios for {} assume that an autoscaler adds a node.",
     Skipped.FINDING: "A finding ended the search before it had tried the scenarios with several events for {}.",
     Skipped.NO_TIME: "No time was left to combine events for {}. To reach them, set a higher --bound seconds=N.",
-    Skipped.FEWER_WALKS: "The time limit ended the random walks for {} early. For more, pass Bounds(seconds=N).",
+    Skipped.FEWER_WALKS: (
+        "The time limit ended the random walks for {} early. "
+        "For more, pass Bounds(seconds=N), or add --bound seconds=N."
+    ),
     Skipped.EXCUSED_WALK: (
         "Random walks for {} stopped at a failure that does not count, such as a pod that waits for a new node. "
         "They may have missed other failures."

@@ -1,6 +1,7 @@
 """Lets the ordinary explorer walk through the system of the scenarios, and reads the events from what it finds.
 
 A test's own action may go wrong only if an event strikes between two particular steps, which few scenarios do.
+The same holds for a fault that the user adds to the events.
 """
 
 from __future__ import annotations
