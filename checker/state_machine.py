@@ -10,6 +10,7 @@ Hypothesis' own settings, profiles, database and reports.
 
 from __future__ import annotations
 
+import random
 import re
 from collections.abc import Callable
 from typing import Any, ClassVar
@@ -18,17 +19,19 @@ import attrs
 from hypothesis import strategies as st
 from hypothesis.stateful import RuleBasedStateMachine, initialize, invariant, precondition, rule
 
-from clusterproof.checker.check.selection import instances_of, out_of_scope, selected
+from clusterproof.checker.check.obligations import Obligations
 from clusterproof.checker.render.text import trace_text
 from clusterproof.checker.search.replay.building import build_trace
 from clusterproof.checker.search.replay.replay import ReplayError, step_text, steps_written
 from clusterproof.checker.search.shared.answers import Counterexample
 from clusterproof.checker.search.shared.breadth_first import Path
-from clusterproof.checker.search.shared.memo import Memo, remember
-from clusterproof.checker.search.shared.monitor import NO_DEADLOCK, NO_DEADLOCK_CLAIM
-from clusterproof.checker.search.walks.context import MAX_RUNS_IN_WALKS
+from clusterproof.checker.search.shared.memo import Memo
+from clusterproof.checker.search.shared.monitor import LIVENESS, NO_DEADLOCK, NO_DEADLOCK_CLAIM
+from clusterproof.checker.search.walks.context import MAX_RUNS_IN_WALKS, WalkContext
+from clusterproof.checker.search.walks.long_timers import broken_at_the_end
 from clusterproof.checker.testing.failures import WIDTH, PropertyFailed
 from clusterproof.errors import SpecError
+from clusterproof.groups import grouped
 from clusterproof.runtime.branches import ByIndices
 from clusterproof.runtime.compiled import Compiled
 from clusterproof.runtime.instances import PropertyInstance, Step, Steps
@@ -36,8 +39,11 @@ from clusterproof.runtime.ranges import simplest_index, size_of
 from clusterproof.runtime.single_steps import evaluate_branches, steps_labelled
 from clusterproof.system import System
 
-CHECKED = ("always", "step")
-"""The kinds of properties that a finite run can break."""
+NEED_ALL_STATES = ("reachable", "promise")
+"""The kinds of properties that no single run can break."""
+
+SUFFIX_STEPS = 1_000
+"""The maximum length of the fair suffix, unless it has to outlast a timer."""
 
 
 def to_state_machine(system: System[Any]) -> type[SystemStateMachine]:
@@ -46,7 +52,8 @@ def to_state_machine(system: System[Any]) -> type[SystemStateMachine]:
         TestShop = to_state_machine(system).TestCase
 
     Its rules are called `component_action`, take the text of a step as in traces, and choose only possible steps. It
-    checks `@always` and `@step` properties and deadlocks; its attribute `not_checked` names the other properties.
+    checks each state and step. For liveness, each run goes on with fair steps, as in `explore`. The attribute
+    `not_checked` names the properties that need all states, such as `@reachable` ones.
     On a cluster it misses most of what `explore` finds.
 
     Extend its settings, which keep Hypothesis from complaining about runs without a possible action:
@@ -57,25 +64,24 @@ def to_state_machine(system: System[Any]) -> type[SystemStateMachine]:
         SpecError: if the system has nothing that can be checked in this way.
     """
     compiled = Compiled(system, max_runs=MAX_RUNS_IN_WALKS)
-    memo = remember(compiled)
-    property_instances = [
-        a for a in instances_of(compiled, selected(system, None)) if out_of_scope(compiled, a) is None
-    ]
-    by_kind = {
-        kind: [a for a in property_instances if a.prop.kind == kind and a.prop is not NO_DEADLOCK] for kind in CHECKED
-    }
-    not_checked = dict.fromkeys(a.prop.name for a in property_instances if a.prop.kind not in CHECKED)
-    if not any(by_kind.values()) and system.deadlock != "forbidden":
-        raise SpecError(f"no property of kind always or step: {', '.join(not_checked) or 'none at all'}.\n  use check")
+    instances = Obligations.of(compiled, None).open
+    not_checked = dict.fromkeys(each.prop.name for each in instances if each.prop.kind in NEED_ALL_STATES)
+    if all(each.prop.kind in NEED_ALL_STATES or each.is_incidental for each in instances):
+        listed = ", ".join(not_checked) or "there is none"
+        raise SpecError(f"no property can be broken by a single run: {listed}.\n  use check")
+    by_kind = grouped((each.prop.kind, each) for each in instances if each.prop is not NO_DEADLOCK)
+    context = WalkContext(compiled, [each for each in instances if each.prop.kind in LIVENESS], outlasts_timers=True)
     name = _class_name(system.name)
     rows = compiled.initial_rows()
     members: dict[str, Any] = {
         "__doc__": f"The steps of {system.name or 'a system'}, taken at random.",
         "compiled": compiled,
-        "memo": memo,
+        "memo": context.memo,
+        "context": context,
+        "seeks_deadlocks": any(each.prop is NO_DEADLOCK for each in instances),
         "starts": rows,
-        "state_properties": by_kind["always"],
-        "step_properties": by_kind["step"],
+        "state_properties": by_kind.get("always", []),
+        "step_properties": by_kind.get("step", []),
         "not_checked": tuple(not_checked),
         **_rules(compiled),
     }
@@ -89,16 +95,20 @@ class SystemStateMachine(RuleBasedStateMachine):
 
     compiled: ClassVar[Compiled]
     memo: ClassVar[Memo]
+    context: ClassVar[WalkContext]
+    """It has only the liveness properties."""
+    seeks_deadlocks: ClassVar[bool]
     starts: ClassVar[list[str]]
     state_properties: ClassVar[list[PropertyInstance]]
     step_properties: ClassVar[list[PropertyInstance]]
     not_checked: ClassVar[tuple[str, ...]]
-    """The names of the properties that no finite run can break."""
+    """The names of the properties that no single run can break."""
 
     def __init__(self) -> None:
         super().__init__()
         self.path = Path(steps=(), rows=(self.starts[0],))
         self._cached: tuple[str, Steps] | None = None
+        self._has_failed = False
 
     @property
     def row(self) -> str:
@@ -137,15 +147,27 @@ class SystemStateMachine(RuleBasedStateMachine):
 
     @invariant()
     def is_no_deadlock(self) -> None:
-        """Check that more than faults can happen, if deadlocks are forbidden."""
+        """Check that the state is no deadlock, as the system defines it."""
         __tracebackhide__ = True
-        if self.compiled.system.deadlock == "forbidden" and self.compiled.is_deadlock(self.row, self._steps()):
+        if self.seeks_deadlocks and self.compiled.is_deadlock(self.row, self._steps()):
             self._fail(PropertyInstance(prop=NO_DEADLOCK), NO_DEADLOCK_CLAIM)
 
     @precondition(lambda self: not self.possible())
     @rule()
     def nothing_happens(self) -> None:
         """Without a possible step, the state lasts forever."""
+
+    def teardown(self) -> None:
+        """Check the liveness properties, by going on with fair steps."""
+        __tracebackhide__ = True
+        statuses = self.context.monitor.statuses
+        if self._has_failed or not statuses:  # Hypothesis also calls this after a failure
+            return
+        for status in statuses:  # Hypothesis repeats a run, and expects the same failure
+            status.broken, status.error = set(), None
+        chance = random.Random(0)  # noqa: S311  (a sample, not a secret)
+        for found in broken_at_the_end(self.context, self.path, chance, SUFFIX_STEPS):
+            raise next((each.error for each in statuses if each.error), None) or self._failure(found)
 
     def _require_claims(self, instance: PropertyInstance, claims: Any) -> None:
         __tracebackhide__ = True
@@ -155,11 +177,14 @@ class SystemStateMachine(RuleBasedStateMachine):
 
     def _fail(self, instance: PropertyInstance, says: str) -> None:
         __tracebackhide__ = True
-        trace = build_trace(self.compiled, Counterexample(instance=instance, says=says, path=self.path))
-        trace = attrs.evolve(trace, shortest=False)
+        self._has_failed = True
+        raise self._failure(Counterexample(instance=instance, says=says, path=self.path))
+
+    def _failure(self, found: Counterexample) -> PropertyFailed:
+        trace = attrs.evolve(build_trace(self.compiled, found), shortest=False)
         name = type(self).__name__
         line = f"{name} = to_state_machine(system), then the lines that begin with `state`"
-        raise PropertyFailed("\n" + trace_text(trace, line, WIDTH))
+        return PropertyFailed("\n" + trace_text(trace, line, WIDTH))
 
 
 def start_in(self: SystemStateMachine, number: int) -> None:

@@ -160,6 +160,8 @@ class Property(Generic[S_contra]):
     """The actions or faults without which the property is not checked; "one or other" if either is enough."""
     timed_only: bool = False
     """Whether the property is about durations, so that untimed checks skip it."""
+    allow_vacuous: bool = False
+    """For a `Whenever`: whether it is PROVED if `given` is never true."""
     kept_by: Property[Any] | None = None
     """For the kind "promise" (fairness of an abstract system): a step property that is true of the promised step.
 
@@ -251,19 +253,17 @@ ResponseFunction = Callable[Concatenate[S, P], Whenever]
 class _Decorator:
     """The base of the property decorators, which take either a function or options.
 
-    The options `name`, `needs` and `timed_only` are the fields `called`, `needs` and `timed_only` of `Property`.
+    The options are fields of `Property`, where `name` is `called`.
     """
 
     kind: Kind
 
-    def make(self, function: Any, name: str, needs: Sequence[str], timed_only: bool) -> Any:
+    def make(self, function: Any, name: str, needs: Sequence[str], **flags: Any) -> Any:
         if isinstance(needs, str) and needs:  # as single letters, it would have the property skipped
             raise SpecError(f"needs={needs!r} is one text.\n  write needs=[{needs!r}]")
 
         def decorate(given: Any) -> Property[Any]:
-            made: Property[Any] = Property(
-                kind=self.kind, function=given, called=name, needs=tuple(needs), timed_only=timed_only
-            )
+            made: Property[Any] = Property(kind=self.kind, function=given, called=name, needs=tuple(needs), **flags)
             return made
 
         return decorate if function is None else decorate(function)
@@ -279,7 +279,7 @@ class _StateDecorator(_Decorator):
     def __call__(
         self, function: Any = None, /, *, name: str = "", needs: Sequence[str] = (), timed_only: bool = False
     ) -> Any:
-        return self.make(function, name, needs, timed_only)
+        return self.make(function, name, needs, timed_only=timed_only)
 
 
 class _StepDecorator(_Decorator):
@@ -292,7 +292,7 @@ class _StepDecorator(_Decorator):
     def __call__(
         self, function: Any = None, /, *, name: str = "", needs: Sequence[str] = (), timed_only: bool = False
     ) -> Any:
-        return self.make(function, name, needs, timed_only)
+        return self.make(function, name, needs, timed_only=timed_only)
 
 
 class _ResponseDecorator(_Decorator):
@@ -300,12 +300,19 @@ class _ResponseDecorator(_Decorator):
     def __call__(self, function: ResponseFunction[S, P], /) -> Property[S]: ...
     @overload
     def __call__(
-        self, /, *, name: str = "", needs: Sequence[str] = (), timed_only: bool = False
+        self, /, *, name: str = "", needs: Sequence[str] = (), timed_only: bool = False, allow_vacuous: bool = False
     ) -> Callable[[ResponseFunction[S, P]], Property[S]]: ...
     def __call__(
-        self, function: Any = None, /, *, name: str = "", needs: Sequence[str] = (), timed_only: bool = False
+        self,
+        function: Any = None,
+        /,
+        *,
+        name: str = "",
+        needs: Sequence[str] = (),
+        timed_only: bool = False,
+        allow_vacuous: bool = False,
     ) -> Any:
-        return self.make(function, name, needs, timed_only)
+        return self.make(function, name, needs, timed_only=timed_only, allow_vacuous=allow_vacuous)
 
 
 always = _StateDecorator("always")
@@ -355,7 +362,7 @@ system's constraint and there are states beyond it.
 again_and_again = _ResponseDecorator("again_and_again")
 """Declare that if `given` is true again and again, so is `then`. In TLA+: `[]<>P => []<>Q`.
 
-The function returns `Whenever(given=..., then=...)`.
+The function returns `Whenever(given=..., then=...)`. It takes `allow_vacuous` as `leads_to` does.
 """
 
 leads_to = _ResponseDecorator("leads_to")
@@ -365,6 +372,7 @@ leads_to = _ResponseDecorator("leads_to")
     def jobs_are_printed(s: Office, j: JobId) -> Whenever:
         return Whenever(given=j in s.jobs, then=j not in s.jobs)
 
+If `given` is never true, the verdict is UNDETERMINED. With `@leads_to(allow_vacuous=True)`, it is PROVED.
 Like all liveness properties, it usually needs fairness: see `weak`.
 """
 

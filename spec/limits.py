@@ -41,7 +41,7 @@ class LimitKind(Enum):
         ),
     )
     STOPPED_CLOCK = (
-        Effect.WEAKENS,
+        Effect.VOIDS,
         (
             "the end of a timer, because an urgent step is always possible. In a large system, a clock that stops "
             "only after some time has passed may go unnoticed."
@@ -60,12 +60,12 @@ class LimitKind(Enum):
         ),
     )
     INSTANT_STEP = (
-        Effect.IS_NAMED,
+        Effect.VOIDS,
         "the delay of a step that takes no time only by default.",
-        "only if {about} takes no time. Write within_seconds=N, or urgent=True if that is meant",
+        "it holds only if {about} takes no time. Write within_seconds=N, or urgent=True if that is meant",
     )
     NETWORK_ENTRIES = (
-        Effect.WEAKENS,
+        Effect.VOIDS,
         (
             "messages, because a function reads a `Bag` or a `Fifo` as if it held them. This is found by reading your "
             "code, which is followed through variables and helper functions, but not through lambdas or methods."
@@ -184,6 +184,14 @@ class LimitKind(Enum):
         Effect.VOIDS,
         "an action of a `controller_system` that never happens in the search.",
         "the action {detail} can never happen, so nothing is proved about it",
+    )
+    IMPOSSIBLE_FAULT = (
+        Effect.VOIDS,
+        "a fault that you have written or named, and that never changes the state in the search.",
+        (
+            "the fault {detail} never changes the state, so nothing is proved about it. "
+            "Check its conditions, or give it the budget 0 if that is meant"
+        ),
     )
     SPARE_WORKERS = (
         Effect.IS_NAMED,

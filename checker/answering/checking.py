@@ -5,6 +5,7 @@ from __future__ import annotations
 import attrs
 
 from clusterproof.checker.answering.choice import procedure_for
+from clusterproof.checker.check.empty_proofs import without_empty_proofs
 from clusterproof.checker.reports.terminal.progress import ProgressLine
 from clusterproof.checker.request.subject import Subject
 from clusterproof.checker.results.contradicted import with_contradictions
@@ -22,8 +23,10 @@ def check_subject(
     if subject.is_idle:
         result = CheckResult(engine=subject.request.engine, timing=subject.system.timing)
     else:
-        contradictions, mistakes = subject.contradictions, subject.mistakes
+        contradictions, mistakes, request = subject.contradictions, subject.mistakes, subject.request
         result, subject = procedure_for(subject.request).checked(subject, check, progress, machines)
+        if subject.part is None:  # otherwise another part may test what this one does not
+            result = without_empty_proofs(result, subject.system, request.budgets)
         result = with_contradictions(result, contradictions)
         # A check by groups may prepare it again.
         subject = attrs.evolve(subject, contradictions=contradictions, mistakes=mistakes)

@@ -1,7 +1,7 @@
 """Tests whether a timed proof rests on the default that steps take no time: see docs/reference/language.md.
 
 In these random runs, time may pass before a step for which the user has written no timing, unless it reads a timer that
-is due. They are no runs of the system, so a false claim limits a proof, and refutes nothing.
+is due. They are no runs of the system, so a false claim voids a proof, and refutes nothing.
 """
 
 from __future__ import annotations
@@ -15,7 +15,7 @@ from typing import NamedTuple
 import attrs
 
 from clusterproof.checker.interrupts import immediate_interrupts
-from clusterproof.checker.results.result import CheckResult, PropertyResult, limited
+from clusterproof.checker.results.result import CheckResult, limited
 from clusterproof.checker.results.verdict import Verdict
 from clusterproof.checker.search.shared.answers import has_clock
 from clusterproof.checker.search.shared.memo import remember
@@ -43,10 +43,10 @@ WEIGHTS = (0.01, 0.1, 1, 10)
 
 
 def with_late_steps(result: CheckResult, compiled: Compiled, instances: Sequence[PropertyInstance]) -> CheckResult:
-    """The result with a limit on each proof of safety that a late step breaks."""
+    """The result, in which each proof of safety that a late step breaks is UNDETERMINED."""
     if not (compiled.schema.is_own and has_clock(compiled) and any(map(_may_be_late, compiled.instances))):
         return result
-    proved = {one.key for one in result.properties if _is_to_test(one)}
+    proved = {one.key for one in result.properties if one.verdict is Verdict.PROVED}
     safety = [each for each in instances if each.prop.kind in ("always", "step") and each.prop is not NO_DEADLOCK]
     runs = _Runs(Compiled(compiled.system, ticks_at_first=compiled.ticks), [e for e in safety if e.key in proved])
     try:
@@ -56,12 +56,8 @@ def with_late_steps(result: CheckResult, compiled: Compiled, instances: Sequence
         warning = "Ctrl-C ended the test of late steps, so a proof may hold only if steps take no time"
         result = attrs.evolve(result, warnings=(*result.warnings, warning))
     limits = {instance.key: [runs.limit(delays)] for instance, delays in runs.broken.items()}
-    properties = (limited(one, limits.get(one.key, ())) if _is_to_test(one) else one for one in result.properties)
+    properties = (limited(one, limits[one.key]) if one.key in limits else one for one in result.properties)
     return attrs.evolve(result, properties=tuple(properties))
-
-
-def _is_to_test(one: PropertyResult) -> bool:
-    return one.verdict is Verdict.PROVED and all(each.kind is not LimitKind.STOPPED_CLOCK for each in one.limits)
 
 
 def _may_be_late(instance: Instance) -> bool:

@@ -6,7 +6,7 @@ from collections.abc import Collection, Iterable
 from typing import Any
 
 from clusterproof.checker.check.finer_clocks import skipped_seconds
-from clusterproof.checker.check.mistakes import networks_of, stopped_clock
+from clusterproof.checker.check.mistakes import networks_of
 from clusterproof.checker.check.network_entries import ENTRIES, misread_entries
 from clusterproof.checker.check.origins import Origins
 from clusterproof.checker.check.single_faults import Results
@@ -22,7 +22,7 @@ def with_limits(compiled: Compiled, results: Results, fired: Collection[str]) ->
     """The results of a search, each with its limits. fired: the actions that have changed a state."""
     system = compiled.system
     complete = [each for each, result in results.items() if result.rests_on_every_state]
-    common = [*stopped_clock(compiled, fired), *skipped_seconds(compiled)]
+    common = [*skipped_seconds(compiled)]
     common += (limit for action, limit in system.if_idle.items() if action not in fired)
     is_users = compiled.schema.is_own or system.has_processes
     in_code = _limits_in_code(compiled, {each.prop for each in complete}) if complete and is_users else {}

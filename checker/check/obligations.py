@@ -12,8 +12,11 @@ from typing import Any, Self
 import attrs
 
 from clusterproof.checker.check.selection import instances_of, out_of_scope, result_for, selected
+from clusterproof.checker.results.reasons import NEVER_GIVEN
 from clusterproof.checker.results.result import PropertyResult
 from clusterproof.checker.results.verdict import Verdict
+from clusterproof.checker.search.shared.monitor import NO_DEADLOCK
+from clusterproof.claims import Property
 from clusterproof.data_classes import frozen
 from clusterproof.runtime.compiled import Compiled
 from clusterproof.runtime.external_inputs import is_built_in
@@ -42,6 +45,8 @@ class Obligations:
             if prop not in with_objects and not is_built_in(prop.function):
                 listed.append(PropertyInstance(prop=prop))
                 skipped[listed[-1]] = result_for(listed[-1], None, "one of its parameters has no values")
+        if chosen is None and compiled.system.forbids_circular_waits and len(skipped) < len(listed):
+            listed.insert(0, PropertyInstance(prop=NO_DEADLOCK, is_incidental=True))
         return cls(listed=listed, skipped=skipped, are_named=chosen is not None)
 
     @property
@@ -57,6 +62,7 @@ class Obligations:
             each: self.skipped.get(each) or answer(each) or result_for(each, Verdict.UNDETERMINED, "it got no answer")
             for each in self.listed
         }
+        found = {each: one for each, one in found.items() if one.verdict is Verdict.REFUTED or not each.is_incidental}
         checked = {each.key for each, result in found.items() if result.verdict is not None}
         names = {name for name, _ in checked}
 
@@ -66,15 +72,20 @@ class Obligations:
                 return self.are_named or is_goal
             return is_goal and instance.key not in checked and not is_built_in(instance.prop.function)
 
-        return {each: expecting_verdict(one) if is_expected(each, one) else one for each, one in found.items()}
+        return {
+            each: expecting_verdict(one, each.prop) if is_expected(each, one) else one for each, one in found.items()
+        }
 
 
-def expecting_verdict(result: PropertyResult) -> PropertyResult:
-    """The result, as UNDETERMINED if it was not checked."""
-    if result.counts_as is not None:
+def expecting_verdict(result: PropertyResult, prop: Property[Any]) -> PropertyResult:
+    """The result, as UNDETERMINED if it was not checked or not tested."""
+    if result.verdict is not None or result.is_simulated:
         return result
     about = f" for {result.object_name}" if result.kind == "reachable" and result.object_name else ""
-    return attrs.evolve(result, verdict=Verdict.UNDETERMINED, reason=f"vacuous: {result.reason}{about}")
+    reason = f"vacuous: {result.reason}{about}"
+    if result.reason.startswith(NEVER_GIVEN) and not is_built_in(prop.function):
+        reason += f". If that is right, as it may be after a fix, write @{prop.kind}(allow_vacuous=True)"
+    return attrs.evolve(result, verdict=Verdict.UNDETERMINED, reason=reason, untested=False)
 
 
 def unchecked_warnings(system: System[Any], results: Sequence[PropertyResult]) -> list[str]:

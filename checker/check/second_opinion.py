@@ -18,7 +18,6 @@ from clusterproof.checker import work_clock
 from clusterproof.checker.check.conditions import constant_conditions
 from clusterproof.checker.check.finer_clocks import has_early_steps
 from clusterproof.checker.check.kernel_runs import refuted_by
-from clusterproof.checker.check.mistakes import STOPPED_CLOCK
 from clusterproof.checker.interrupts import deferred_interrupts
 from clusterproof.checker.kernel.graph import Graph, Move, Node, Obligation, text_of
 from clusterproof.checker.kernel.steps import Call, Semantics
@@ -286,10 +285,7 @@ class _Opinion:
             return self.refuted[id(result)]
         is_exhaustive_proof = result.verdict is Verdict.PROVED and result.rests_on_every_state
         if not self.contradicted or not (id(result) in self.contradicted or is_exhaustive_proof):
-            if self.timelock is None:
-                return result
-            others = tuple(each for each in result.limits if each != STOPPED_CLOCK)  # the kernel knows the steps
-            return limited(attrs.evolve(result, limits=others), [self.timelock])
+            return result if self.timelock is None else limited(result, [self.timelock])
         own = self.contradicted.get(id(result))
         reason = (
             "the reference interpreter contradicts another verdict"

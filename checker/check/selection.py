@@ -8,6 +8,7 @@ from typing import Any
 
 import attrs
 
+from clusterproof.checker.results.reasons import NEVER_GIVEN
 from clusterproof.checker.results.reductions import Reduction
 from clusterproof.checker.results.result import PropertyResult, limited
 from clusterproof.checker.results.trace import Trace
@@ -45,7 +46,8 @@ def report_refuted(results: Iterable[PropertyResult], on_refuted: OnRefuted | No
 
 def selected(system: System[Any], chosen: Sequence[str] | None) -> list[Property[Any]]:
     """The properties with these names. Raises SpecError for an unknown name, with a similar one."""
-    implied = [NO_DEADLOCK] if system.deadlock == "forbidden" else []
+    has_deadlocks = system.deadlock == "forbidden" or (system.forbids_circular_waits and chosen is not None)
+    implied = [NO_DEADLOCK] if has_deadlocks else []
     # Properties with the same name are parts of one property.
     known = grouped((prop.name, prop) for prop in (*implied, *system.properties))
     if chosen is None:
@@ -100,6 +102,8 @@ def with_traces(
 
     fewer_faults: remove the faults that only make a trace shorter.
     """
+    if answer.reason == NEVER_GIVEN and answer.instance.prop.allow_vacuous:
+        answer = attrs.evolve(answer, verdict=Verdict.PROVED, reason="")
     result = result_for(answer.instance, answer.verdict, answer.reason)
     try:
         traces = tuple(_trace(part, found, states_seen, fewer_faults=fewer_faults) for found in answer.counterexamples)

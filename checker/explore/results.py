@@ -17,7 +17,7 @@ from clusterproof.checker.explore.exploration import Exploration
 from clusterproof.checker.explore.findings import Finding, Key, key_of
 from clusterproof.checker.explore.tally import Tally
 from clusterproof.checker.results.coverage import PROVES_NOTHING, Coverage
-from clusterproof.checker.results.reasons import joined_reasons
+from clusterproof.checker.results.reasons import NEVER_GIVEN, joined_reasons
 from clusterproof.checker.results.result import CheckResult, PropertyResult, unless_voided
 from clusterproof.checker.results.result import Exploration as Explored
 from clusterproof.checker.results.stop_reason import StopReason, quoting
@@ -28,6 +28,7 @@ from clusterproof.checker.search.replay.exceptions import with_error_traces
 from clusterproof.checker.search.shared.answers import EngineAnswer
 from clusterproof.checker.search.shared.fixed_claims import MAY_CLAIM_MORE, may_claim_more
 from clusterproof.checker.search.shared.memory import peak_mib
+from clusterproof.checker.search.shared.monitor import NO_DEADLOCK
 from clusterproof.checker.search.walks.monitor import PropertyStatus, watches_given
 from clusterproof.errors import ImpureError, UserCodeError
 from clusterproof.runtime.instances import PropertyInstance
@@ -48,7 +49,7 @@ def result_of(exploration: Exploration, *, profile_name: str) -> CheckResult:
                 taken[name] += tally.taken[instance.number]
     results = _results(exploration)
     mistakes = [*likely_mistakes(first), *unchecked_warnings(first.system, results)]
-    mistakes += _never_given(exploration, results)
+    mistakes += _untested_warnings(exploration, results)
     return CheckResult(
         engine="explore",
         timing=first.system.timing,
@@ -74,18 +75,20 @@ def _warnings(lines: Sequence[str]) -> tuple[str, ...]:
     return tuple(first.values())
 
 
-def _never_given(exploration: Exploration, results: Sequence[PropertyResult]) -> list[str]:
-    """A warning for each response that no walk has put to the test.
-
-    Another walk might, so the verdict and the exit code stay those of any search without a counterexample.
-    """
+def _never_given(exploration: Exploration) -> set[str]:
+    """The names of the responses that no walk has put to the test, although they are meant to have a cause."""
     statuses = [status for of_key in exploration.findings.statuses.values() for status in of_key]
-    tested = {each.instance.prop.name for each in statuses if each.claims or not watches_given(each.instance)}
-    untested = {each.instance.prop.name for each in statuses} - tested
+    watched = [each for each in statuses if watches_given(each.instance) and not each.instance.prop.allow_vacuous]
+    return {each.instance.prop.name for each in watched} - {each.instance.prop.name for each in statuses if each.claims}
+
+
+def _untested_warnings(exploration: Exploration, results: Sequence[PropertyResult]) -> list[str]:
+    """A warning for each such response. Another walk might test it, so it fails a search only if it is named."""
+    untested = _never_given(exploration)
     return [
         f"{each.name} was not tested: `given` was never true in these random runs; `check` tells whether it can be"
         for each in results
-        if each.name in untested and each.verdict is Verdict.UNDETERMINED
+        if each.name in untested and each.found_nothing
     ]
 
 
@@ -141,6 +144,8 @@ def _result(exploration: Exploration, key: Key, statuses: Sequence[PropertyStatu
         return result_for(instance, Verdict.ERROR, exploration.error)
     if not claims and not watches_given(instance):
         return result_for(instance, None, "made no claim in these runs")
+    if exploration.chosen is not None and instance.prop.name in _never_given(exploration):
+        return result_for(instance, None, f"{NEVER_GIVEN} in these runs")
     return result_for(instance, Verdict.UNDETERMINED, _no_counterexample(exploration))
 
 
@@ -184,10 +189,11 @@ def _coverage(
         (key, claim)
         for key, statuses in exploration.findings.statuses.items()
         for status in statuses
+        if not status.instance.is_incidental
         for claim in status.claims
     }
     names_with_claims = {key[0] for key, _ in claims}
-    silent = [key[0] for key in exploration.findings.statuses if key[0] not in names_with_claims]
+    silent = [key[0] for key in exploration.findings.statuses if key[0] not in {*names_with_claims, NO_DEADLOCK.name}]
     return Coverage(
         seed=exploration.seed,
         profile=profile_name,

@@ -22,10 +22,9 @@ def with_only_properties(subject: Subject, names: Iterable[str]) -> Subject:
     """The subject with only these properties. None of them counts as named, unless the user names it."""
     wanted = set(names)
     properties = [prop for prop in subject.system.properties if prop.name in wanted | {subject.independence_property}]
+    is_left_out = subject.system.deadlock == "forbidden" and NO_DEADLOCK.name not in wanted
     system = attrs.evolve(
-        subject.system,
-        properties=properties,
-        deadlock=subject.system.deadlock if NO_DEADLOCK.name in wanted else "allowed",
+        subject.system, properties=properties, deadlock="allowed" if is_left_out else subject.system.deadlock
     )
     return attrs.evolve(
         subject,

@@ -11,6 +11,7 @@ import attrs
 
 from clusterproof.checker.answering.preparing import with_mistakes
 from clusterproof.checker.check import complete
+from clusterproof.checker.check.empty_proofs import without_empty_proofs
 from clusterproof.checker.reports.conclusion.mistakes import judged_mistakes
 from clusterproof.checker.request.request import Request
 from clusterproof.checker.request.subject import Subject
@@ -40,7 +41,9 @@ def _also_for_events(search: Callable[_Arguments, CheckResult]) -> Callable[_Arg
     def extended(system: System[Any], **options: Any) -> CheckResult:
         source = _source_with_events(system, options)
         if source is None:
-            return _with_mistakes_of(system, complete.check_system(system, **options))
+            asked = cluster.request.budgets if (cluster := source_of(system)) else None
+            result = complete.check_system(system, **options | {"is_whole": False})
+            return _with_mistakes_of(system, without_empty_proofs(result, system, asked))
         return _checked(source, options)
 
     return extended  # type: ignore[return-value]  # `wraps` gives it the signature

@@ -9,7 +9,7 @@ from itertools import chain, pairwise
 from pathlib import Path
 from types import ModuleType
 
-from clusterproof import Component, System
+from clusterproof import Component, System, evolve
 from clusterproof.errors import SpecError, UnsupportedStep, UserCodeError
 from clusterproof.models.operators.actions import (
     OperatorState,
@@ -114,7 +114,8 @@ def operator_system(
         without=without,
         may_stay=may_stay,
     )
-    return _advised_system(scenario, USUAL_FAULTS if faults is None else faults)
+    system = _advised_system(scenario, USUAL_FAULTS if faults is None else faults)
+    return evolve(system, named_faults=tuple(faults or ()))
 
 
 def _advised_system(scenario: Scenario, faults: Mapping[str, int]) -> System[OperatorState]:

@@ -8,6 +8,7 @@ from __future__ import annotations
 import ast
 import copy
 from collections import Counter
+from collections.abc import Iterator
 from typing import Any
 
 from attrs import Factory
@@ -68,6 +69,8 @@ class Program:
         self.body = self._expanded(copy.deepcopy(source.body), (source,), ())
         if not self.labels:
             source.refuse(source.tree, "there is no label", 'await label("...") before each step')
+        self.idle_points = {*_first_points(self.body), *_first_points(_last_loop(self.body))}
+        """The points at which the process waits for work, and not in the middle of it."""
         self.call_field = ""
         """The field that tells the points of a label apart, if any label has several."""
         if any(len(each.points) > 1 for each in self.labels.values()):
@@ -178,6 +181,33 @@ class Program:
         name = self.names.new(f"{declaration.source.tree.name.lstrip('_')}_{declaration.name}")
         self.declarations[name] = declaration
         return name
+
+
+def _last_loop(block: Block) -> Block:
+    """The body of the loop with which a block ends, also inside a procedure; empty if it ends otherwise."""
+    statements = [each for each in block if has(each, ast.Await)]
+    match statements[-1:]:
+        case [ast.While(body=body) | ast.For(body=body)]:
+            return body
+        case [Inlined(body=body)]:
+            return _last_loop(body)
+        case [ast.If() | ast.Match() as branching]:
+            return [ast.If(ast.Constant(True), _last_loop(each), []) for each in blocks_of(branching)]
+    return []
+
+
+def _first_points(block: Block) -> Iterator[str]:
+    """The points with which a block can begin. Those in a `for` are left out, because they also follow some work."""
+    for statement in block:
+        if point := label_of(statement):
+            yield point
+            return
+        if isinstance(statement, ast.For) and has(statement, ast.Await):
+            return
+        if has(statement, ast.Await):
+            yield from (point for inner in blocks_of(statement) for point in _first_points(inner))
+            if not isinstance(statement, (ast.If, ast.Match)):
+                return
 
 
 def _with_leaves(block: Block, result: str) -> Block:

@@ -193,7 +193,7 @@ def test_the_deadline_of_a_heartbeat_runs_from_the_start_of_its_timer(seconds: i
 
 def test_the_clock_ticks_if_an_urgent_heartbeat_decides_the_verdict() -> None:
     """A clock that jumps would let the bell ring, although it is wound up each second."""
-    result = check_system(renewing(is_silent))
+    result = check_system(renewing(is_silent, urgent=True))
 
     assert (result.verdict, result.warnings) == (Verdict.PROVED, ())
 
@@ -372,7 +372,8 @@ def test_a_sample_notices_that_time_stands_still(monkeypatch: pytest.MonkeyPatch
 
     result = check_system(System(Oven(bell=Timer(5), light=Timer(1)), components=[fan], properties=[is_silent]))
 
-    assert [each.detail.startswith("it seems to stand still after +1s") for each in result.caveats] == [True]
+    (limit,) = result.properties[0].limits
+    assert limit.detail.startswith("it seems to stand still after +1s")
 
 
 def an_enum_and_a_text(s: Oven, _by: StepInfo) -> bool:

@@ -200,7 +200,7 @@ def test_a_trace_may_stop_the_clock_but_not_skip_a_timer() -> None:
 
 
 @pytest.mark.parametrize("audit", [True, False])
-def test_a_clock_that_never_moves_limits_a_proof(audit: bool) -> None:
+def test_a_clock_that_never_moves_voids_a_proof(audit: bool) -> None:
     """The search and the kernel both notice it, and it is said once."""
     lamp = Component("lamp")
 
@@ -210,7 +210,8 @@ def test_a_clock_that_never_moves_limits_a_proof(audit: bool) -> None:
 
     result = check_system(System(Store(lease=Timer(5)), components=[lamp], properties=[is_fresh]), audit=audit)
 
-    assert [each.kind for each in result.caveats] == [LimitKind.STOPPED_CLOCK]
+    assert result.verdict is Verdict.UNDETERMINED
+    assert [each.kind for each in result.properties[0].limits] == [LimitKind.STOPPED_CLOCK]
 
 
 @pytest.mark.slow
@@ -238,7 +239,7 @@ def test_a_restart_restarts_the_deadline(engine: str, limit: int, verdict: Verdi
         assert check_system(system, engine=engine, symmetry=False).verdict is verdict
 
 
-def test_a_clock_that_stops_after_a_step_between_two_timers_limits_a_proof() -> None:
+def test_a_clock_that_stops_after_a_step_between_two_timers_voids_a_proof() -> None:
     """Only a late start outlasts the lease, and then the loop keeps time from reaching the write."""
 
     @process
@@ -255,4 +256,5 @@ def test_a_clock_that_stops_after_a_step_between_two_timers_limits_a_proof() -> 
 
     result = check_system(System(Store(lease=Timer(5)), components=[job], properties=[is_fresh]))
 
-    assert [each.kind for each in result.caveats] == [LimitKind.STOPPED_CLOCK]
+    assert result.verdict is Verdict.UNDETERMINED
+    assert [each.kind for each in result.properties[0].limits] == [LimitKind.STOPPED_CLOCK]

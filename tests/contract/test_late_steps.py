@@ -73,12 +73,14 @@ def hasty(*, blinks: bool = False, timing: Any = "timed", **options: Any) -> Sys
 
 
 @pytest.mark.parametrize("timing", ["timed", "ticks"])
-def test_a_late_step_limits_the_proof(timing: str) -> None:
+def test_a_late_step_voids_the_proof(timing: str) -> None:
     """The limit names the step that matters, and not the lamp."""
     result = check_system(hasty(timing=timing))
 
-    assert result.verdict is Verdict.PROVED
-    assert [(each.kind, each.about) for each in result.caveats] == [(LimitKind.INSTANT_STEP, "client.write")]
+    assert result.verdict is Verdict.UNDETERMINED
+    assert [(each.kind, each.about) for each in result.properties[0].limits] == [
+        (LimitKind.INSTANT_STEP, "client.write")
+    ]
 
 
 @pytest.mark.parametrize("options", [{"urgent": True}, {"within_seconds": 13}])
@@ -102,7 +104,7 @@ def test_an_interrupted_test_leaves_a_warning(monkeypatch: pytest.MonkeyPatch) -
 
 def test_a_loop_is_a_stopped_clock() -> None:
     """The lamp keeps a slow write from being late, although the loop has an exit."""
-    (limit,) = check_system(hasty(blinks=True, within_seconds=20)).caveats
+    (limit,) = check_system(hasty(blinks=True, within_seconds=20)).properties[0].limits
 
     assert (limit.kind, limit.detail) == (LimitKind.STOPPED_CLOCK, "lamp.switch repeats in no time")
 
@@ -122,6 +124,8 @@ def test_a_step_before_the_loop_is_not_said_to_repeat() -> None:
             await label("look")
             await label("again")
 
-    (limit,) = check_system(System(Store(), components=[client, waiter], properties=[writes_in_time])).caveats
+    (limit,) = (
+        check_system(System(Store(), components=[client, waiter], properties=[writes_in_time])).properties[0].limits
+    )
 
     assert limit.detail == "waiter.again or waiter.look repeats in no time"

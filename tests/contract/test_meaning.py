@@ -272,7 +272,7 @@ def test_a_proof_that_says_little_has_a_warning(check: Any, system: System[Desk]
     """A network that is not listed, a guessed range and a clock that stands still cause a warning or a limit."""
     result = check(system)
 
-    assert [warning in str(line) for line in (*result.warnings, *result.caveats)] == [True]
+    assert [warning in str(line) for line in (*result.warnings, *result.properties[0].limits)] == [True]
 
 
 @reachable

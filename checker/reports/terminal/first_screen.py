@@ -120,6 +120,7 @@ def _others(outcome: ReportData) -> Iterator[str]:
     proved = [name for name, found in verdicts.items() if found == {Verdict.PROVED}]
     failed = [name for name, found in verdicts.items() if found & {Verdict.REFUTED, Verdict.ERROR}]
     if outcome.result.coverage is not None:
+        failed = [*{*failed, *(one.name for one in outcome.result.properties if one.is_gap)}]
         unbroken = properties(len(verdicts) - len(failed), "other" if failed else "")
         text = f"The random search found no counterexample to {unbroken}. This is not a proof."
         if FIRST_REFUTATION in outcome.cut:

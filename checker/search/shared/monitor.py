@@ -31,7 +31,7 @@ def no_deadlock(_state: object) -> Claims:
 
 
 NO_DEADLOCK: Property[Any] = Property(kind="always", function=no_deadlock)
-"""The property for `deadlock="forbidden"`. The search checks it, because a state does not show its enabled steps."""
+"""The property for `System.deadlock`. The search checks it, because a state does not show its enabled steps."""
 
 
 def needs_every_state(compiled: Compiled, property_instances: Iterable[PropertyInstance]) -> bool:
@@ -117,7 +117,7 @@ class Finding:
     @property
     def settled(self) -> bool:
         """Whether more states can change neither the verdict nor the broken claims."""
-        if self.error is not None:
+        if self.error is not None or self.instance.is_incidental:
             return True
         if self.kind in LIVENESS or may_claim_more(self.instance.prop, len(self.claims)):
             return False

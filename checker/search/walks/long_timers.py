@@ -50,6 +50,12 @@ def broken_after_timers(context: WalkContext, path: Path) -> list[Counterexample
     return found
 
 
+def broken_at_the_end(context: WalkContext, walked: Path, rng: random.Random, max_steps: int) -> list[Counterexample]:
+    """Counterexamples for the liveness properties that a run from an initial state violates if it continues fairly."""
+    suffix = fair_suffix(context, walked.rows[-1], rng, max_steps)
+    return liveness_violations(context, walked, outlasting(context, walked, suffix, max_steps))
+
+
 def outlasting(context: WalkContext, walked: Path, suffix: Path, max_steps: int) -> Path:
     """The suffix, continued beyond its longest timer if `max_steps` ended it while a property was unmet.
 

@@ -61,6 +61,8 @@ class PropertyStatus:
     @property
     def settled(self) -> bool:
         """Whether more walks can show nothing new."""
+        if self.instance.is_incidental:
+            return True
         if self.error is not None or self.kind in LIVENESS:
             return self.error is not None or bool(self.broken)
         if may_claim_more(self.instance.prop, len(self.claims)):

@@ -11,8 +11,7 @@ from attrs import evolve, field
 from clusterproof.checker.search.shared.answers import Counterexample
 from clusterproof.checker.search.shared.breadth_first import Path
 from clusterproof.checker.search.walks.context import WalkContext
-from clusterproof.checker.search.walks.fair_suffix import fair_suffix, liveness_violations
-from clusterproof.checker.search.walks.long_timers import outlasting
+from clusterproof.checker.search.walks.long_timers import broken_at_the_end
 from clusterproof.checker.search.walks.swarm import SwarmConfig
 from clusterproof.checker.search.walks.value_hashes import ValueHashes
 from clusterproof.checker.search.walks.walk import Walk, Walker
@@ -97,8 +96,7 @@ class PythonWalks:
         """Counterexamples for the liveness properties that a walk violates if it continues fairly."""
         if walk.error is None and self.context.monitor.open_endings():
             try:
-                walked, suffix = walk.path, fair_suffix(self.context, walk.rows[-1], rng, length)
-                return liveness_violations(self.context, walked, outlasting(self.context, walked, suffix, length))
+                return broken_at_the_end(self.context, walk.path, rng, length)
             except (UserCodeError, ImpureError) as error:
                 walk.error = error
         return ()

@@ -15,8 +15,6 @@ from hypothesis.stateful import run_state_machine_as_test
 from support.systems.small import (
     all_is_done,
     done_is_done,
-    heart,
-    it_settles,
     lease,
     nobody_notices,
     nothing_is_lost,
@@ -25,7 +23,7 @@ from support.systems.small import (
     shop,
 )
 
-from clusterproof import Component, SpecError, System, always, claim, state
+from clusterproof import Component, SpecError, System, always, claim, reachable, state
 from clusterproof.checker.search.replay.replay import ReplayError, replay_steps, steps_written
 from clusterproof.checker.state_machine import SystemStateMachine, to_state_machine
 from clusterproof.checker.testing import PropertyFailed, replay
@@ -98,10 +96,27 @@ def test_users_database_is_used() -> None:
 
 
 def test_not_checked_is_named() -> None:
-    """Liveness properties are listed as not checked, and a machine with only these is refused."""
-    assert to_state_machine(shop(done_is_done, all_is_done)).not_checked == ("all-is-done",)
-    with pytest.raises(SpecError, match="it-settles"):
-        to_state_machine(heart(it_settles))
+    """A goal needs all states, so it is listed as not checked, and a machine with only goals is refused."""
+
+    @reachable
+    def may_be_on(s: Lamp) -> Any:
+        yield claim(s.on, "the lamp is on")
+
+    assert to_state_machine(System(Lamp(), properties=[dark, may_be_on])).not_checked == ("may-be-on",)
+    with pytest.raises(SpecError, match="may-be-on"):
+        to_state_machine(System(Lamp(), properties=[may_be_on]))
+
+
+@pytest.mark.slow
+def test_a_run_ends_with_fair_steps() -> None:
+    """Liveness fails without the step that repairs a crash, also when the lines are pasted, and passes with it."""
+    flawed = to_state_machine(shop(all_is_done, without=[recover]))
+    failure = failure_of(flawed)
+
+    assert "REFUTED all-is-done" in str(failure)
+    with pytest.raises(PropertyFailed, match="all-is-done"):
+        exec(printed(failure), {flawed.__name__: flawed})
+    run_state_machine_as_test(to_state_machine(shop(all_is_done)), settings=settings(QUICK, max_examples=20))
 
 
 def test_a_step_that_is_not_possible_is_refused() -> None:

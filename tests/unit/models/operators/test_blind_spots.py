@@ -118,12 +118,13 @@ def test_any_write_to_anything_allows_no_proof(kopf_system, code):
 
 
 def test_property_that_no_step_tests_is_not_proved(kopf_system):
-    """It fails no run, even if it is asked for by name."""
+    """It fails a run only if it is asked for by name."""
     system = kopf_system(f"{HANDLER}ensure(name)", [new()])
     untested = {each.name for each in check_system(system).not_checked}
 
     assert untested == {"deletion-completes", "history-does-not-matter", "no-data-is-lost"}
-    assert check(system, properties=["deletion-completes"]).exit_code() == 0
+    assert check_system(system).exit_code() == 0
+    assert check_system(system, properties=["deletion-completes"]).exit_code() == 3
     assert [
         each.name for each in check(kopf_system(f"{HANDLER}ensure(name)", [*RESIZE, delete("Thing/x")])).not_checked
     ] == ["no-data-is-lost"]
