@@ -20,6 +20,7 @@ from clusterproof.checker.results.cell import EventCell
 from clusterproof.checker.results.result import PropertyKey, PropertyResult
 from clusterproof.groups import grouped
 from clusterproof.models.kubernetes.api.refs import Ref
+from clusterproof.models.kubernetes.api.workloads import DEPLOYMENT_KINDS
 from clusterproof.models.kubernetes.check_scope import FAULTS, USER_ACTIONS
 from clusterproof.models.kubernetes.components.lost_zones import can_lose_zone_of, worker_of_each_zone
 from clusterproof.models.kubernetes.components.user_commands import COMMANDS
@@ -44,7 +45,9 @@ def one_placement(seconds: float | None = None) -> Preparation:
 def action_of(question: Question) -> Action[Any]:
     """The action of the model that starts an event."""
     if question.workload:
-        return next(each.action for each in COMMANDS[ROLLOUT].steps if each.kind == Ref.named(question.workload).kind)
+        kind = Ref.named(question.workload).kind
+        kinds = DEPLOYMENT_KINDS if kind in DEPLOYMENT_KINDS else (kind,)
+        return next(each.action for each in COMMANDS[ROLLOUT].steps if each.kind in kinds)
     return {**FAULTS, **USER_ACTIONS}[question.start]
 
 

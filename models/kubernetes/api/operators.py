@@ -42,6 +42,8 @@ class Maker:
     replicas_field: str = ""
     safe_replicas: int = 0
     """The number of replicas that survives the loss of one, if setting `replicas_field` is enough for that."""
+    apart_field: tuple[str, object] | None = None
+    """The field and the value that make the operator keep the workload's pods on different nodes."""
     unread: UnreadField | None = None
     """A field that may change the number of the workload's pods."""
     other_pods: UnreadField | None = None

@@ -2,12 +2,14 @@
 
 from __future__ import annotations
 
-from collections.abc import Iterable, Iterator, Sequence
+from collections.abc import Iterable, Iterator, Mapping, Sequence
 from functools import partial
 
 import attrs
 
 from clusterproof.groups import grouped
+from clusterproof.models.kubernetes.api.operators import Maker
+from clusterproof.models.kubernetes.api.status import Identity
 from clusterproof.models.kubernetes.components import (
     apiserver,
     etcd,
@@ -24,11 +26,12 @@ from clusterproof.models.kubernetes.explain.catalogue.target import Target, Targ
 from clusterproof.models.kubernetes.explain.changed_fields import tidy
 from clusterproof.models.kubernetes.explain.diagnosis.admission import refused_pods
 from clusterproof.models.kubernetes.explain.diagnosis.diagnose import diagnose
+from clusterproof.models.kubernetes.explain.diagnosis.made_objects import without_edits_of_made
 from clusterproof.models.kubernetes.explain.diagnosis.scheduling import refusals_of_nodes
 from clusterproof.models.kubernetes.explain.diagnosis.workloads import workload_of
 from clusterproof.models.kubernetes.state import Cluster, ContainerState, DrainState, Pod, PodPhase
 from clusterproof.models.kubernetes.state.names import PodId, pod_name
-from clusterproof.system import Narration
+from clusterproof.system import BrokenClaim, Diagnosis, Narration
 from clusterproof.wording import counted
 
 
@@ -195,9 +198,13 @@ NARRATION = Narration(describe=describe, tidy=tidy, explain=explain, diagnose=di
 """The narration of a cluster, without the fixes of the catalogue."""
 
 
-def narration_for(targets: Targets, container_crashes: int) -> Narration:
-    """The narration with those fixes. container_crashes: see `Target`."""
-    return attrs.evolve(NARRATION, diagnose=partial(diagnose, targets=partial(_target, targets, container_crashes)))
+def narration_for(targets: Targets, container_crashes: int, made: Mapping[Identity, Maker]) -> Narration:
+    """The narration with those fixes. container_crashes: see `Target`. made: the objects that operators make."""
+    return attrs.evolve(NARRATION, diagnose=partial(_diagnose, partial(_target, targets, container_crashes), made))
+
+
+def _diagnose(targets: Targets, made: Mapping[Identity, Maker], c: Cluster, broken: BrokenClaim) -> Diagnosis:
+    return without_edits_of_made(diagnose(c, broken, targets), made)
 
 
 def _target(targets: Targets, container_crashes: int, name: str) -> Target | None:

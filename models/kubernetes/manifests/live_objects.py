@@ -192,7 +192,10 @@ def written_objects(items: Sequence[Object]) -> tuple[list[Object], list[tuple[s
     No pod is described twice: an operator's StatefulSet is an ordinary workload and replaces the custom object, and
     a Rollout replaces its ReplicaSets.
     """
-    rollouts = {_identity(item) for item in items if item["kind"] == ROLLOUT and "template" in item.get("spec", {})}
+    specs = {_identity(item): item.get("spec", {}) for item in items if item["kind"] == ROLLOUT}
+    rollouts = {name for name, spec in specs.items() if "template" in spec and "workloadRef" not in spec}
+    # The reader of Rollouts decides whether one with a workloadRef replaces its ReplicaSets.
+    referring = {name for name, spec in specs.items() if spec.get("workloadRef", {}).get("kind") == "Deployment"}
     of_pods = {
         owner: None
         for item in items
@@ -204,7 +207,7 @@ def written_objects(items: Sequence[Object]) -> tuple[list[Object], list[tuple[s
         for item in items
         if item["kind"] in ("DaemonSet", "Deployment", "ReplicaSet", "StatefulSet")
     }
-    described -= {*rollouts, *of_pods}
+    described -= {*rollouts, *referring, *of_pods}
     kept = [
         item
         for item in items

@@ -39,7 +39,7 @@ class UnknownPart:
     is_counted: bool = False
     """Whether a dump shows its pods, so that the capacity which they take is known."""
     managed: tuple[Ref, ...] = ()
-    """The workloads that it refers to, as an Argo Rollout does with `workloadRef`."""
+    """The workloads that it refers to, as an Argo Rollout that is not modelled does with `workloadRef`."""
 
     @property
     def name(self) -> str:

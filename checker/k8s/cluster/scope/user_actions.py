@@ -109,6 +109,8 @@ def _object_of(choice: ActionChoice, command: Command, known: Names) -> tuple[st
         if written not in known[about[0]]:
             raise unknown(about[0], written, known[about[0]], choice.place)
         return about[0], written
+    if (kind, choice.action) == ("Rollout", "rollout"):  # the model keeps it among the Deployments
+        return "Deployment", name_among(kind, name, known[kind], choice.place)
     if kind not in about or not slash:
         allowed = series(about, "or")
         raise UsageError.at(choice.place, f"{written!r} is not a {allowed}; write for example deployment/NAME")

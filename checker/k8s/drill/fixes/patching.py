@@ -10,13 +10,14 @@ from typing import Any
 import attrs
 
 from clusterproof.checker.k8s.cluster.facts.applications import Address, Application, with_min_replicas
+from clusterproof.checker.k8s.cluster.facts.argo_rollouts import with_resolved_rollouts
 from clusterproof.checker.k8s.cluster.facts.scalers import scalers
 from clusterproof.checker.repository.fixes.documents import key_of
 from clusterproof.models.kubernetes.api import Manifests
 from clusterproof.models.kubernetes.api.admission import ResourceQuota
 from clusterproof.models.kubernetes.api.traffic import Backend
 from clusterproof.models.kubernetes.decisions.resource_quota import pod_compute_usage
-from clusterproof.models.kubernetes.explain.catalogue.fix import Fix, head_of_workload
+from clusterproof.models.kubernetes.explain.catalogue.fix import Fix, head_of_template, head_of_workload
 from clusterproof.models.kubernetes.manifests.errors import ManifestError
 from clusterproof.models.kubernetes.setup.workloads import FIELDS, Workload, template_of
 
@@ -27,10 +28,10 @@ def patched(application: Application, name: str, fix: Fix) -> Application | None
     patches = (*fix.patches, *fix.unwritable, *fix.resources)
     keys = [*map(key_of, patches)]
     if name not in application.makers:  # the patch of an autoscaler changes the replicas of the workload
-        keys.append(key_of(head_of_workload(workload)))
+        keys += map(key_of, (head_of_workload(workload), head_of_template(workload)))
     documents = application.documents.patched(patches, workload.source)
     try:
-        read = [each.read(keys) for each in (application.documents, documents)]
+        read = [with_resolved_rollouts(each.read(keys)) for each in (application.documents, documents)]
     except ManifestError:
         return None
     before, after = (with_min_replicas(each, scalers(each)) for each in read)

@@ -10,6 +10,7 @@ from clusterproof.checker.k8s.cluster.facts.targets import target_of
 from clusterproof.checker.k8s.cluster.invented import Invented, missing_claims
 from clusterproof.checker.k8s.events.catalogue import Kind
 from clusterproof.data_classes import frozen
+from clusterproof.models.kubernetes.api.refs import Ref
 from clusterproof.models.kubernetes.explain.catalogue import (
     budgets,
     nodes,
@@ -20,7 +21,7 @@ from clusterproof.models.kubernetes.explain.catalogue import (
     spread,
     starts,
 )
-from clusterproof.models.kubernetes.explain.catalogue.fix import Fix
+from clusterproof.models.kubernetes.explain.catalogue.fix import Fix, identity_of_patch
 from clusterproof.models.kubernetes.explain.catalogue.target import Target
 
 
@@ -53,10 +54,13 @@ class FixRule:
     def fix_for(self, application: Application, workload: str) -> Fix | None:
         """The fix for the workload with a full name; None if there is nothing to change."""
         target = target_of(application, workload)
-        fix = self.make(target)
-        if fix and not (fix.documents or fix.unwritable):  # mere words cannot be tried
+        fix = self.make(target) if self.is_for_operators == (target.maker is not None) else None
+        if fix is None or not (fix.documents or fix.unwritable):  # mere words cannot be tried
             return None
-        if fix and not fix.caution and self.reach is not Reach.NONE:  # a trial lets all nodes mount a missing claim
+        edited = (str(Ref(kind, name, namespace)) for kind, namespace, name in map(identity_of_patch, fix.patches))
+        if any(each in application.makers for each in edited):  # such as a budget, whose operator would undo the fix
+            return None
+        if not fix.caution and self.reach is not Reach.NONE:  # a trial lets all nodes mount a missing claim
             for claim in Invented(claims=missing_claims(application.manifests)).of(target.workload)[:1]:
                 return attrs.evolve(fix, condition=f"several nodes can mount the claim {claim.name} at a time")
         return fix

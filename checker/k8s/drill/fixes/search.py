@@ -76,8 +76,7 @@ class _Search:
         events = _targeted(rule, workload, self.rows)
         if workload in self.locked and _keeps_old_pods(events):
             return
-        is_its_kind = rule.is_for_operators == (workload in self.application.makers)
-        fix = rule.fix_for(self.application, workload) if events and is_its_kind else None
+        fix = rule.fix_for(self.application, workload) if events else None
         if not (fix and (fixed := patched(self.application, workload, fix))):
             return
         tried = self.drill(fixed, events)

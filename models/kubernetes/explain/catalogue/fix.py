@@ -10,6 +10,8 @@ from attrs import Factory
 
 from clusterproof.data_classes import frozen
 from clusterproof.models.kubernetes import api
+from clusterproof.models.kubernetes.api.operators import Maker
+from clusterproof.models.kubernetes.api.status import Identity
 from clusterproof.models.kubernetes.explain.catalogue.refusals import first_patch_for, steps_for
 from clusterproof.models.kubernetes.explain.catalogue.target import Target
 from clusterproof.models.kubernetes.setup.workloads import Workload, kind_of
@@ -136,6 +138,23 @@ def head_of_workload(workload: Workload) -> dict[str, Any]:
     return head_of(version, kind, metadata.name, metadata.namespace)
 
 
+def head_of_template(workload: Workload) -> dict[str, Any]:
+    """The same for the object that has its pod template, which an Argo Rollout may take from a Deployment."""
+    if isinstance(workload, api.Rollout) and workload.template_from:
+        return head_of("apps/v1", "Deployment", workload.template_from, workload.metadata.namespace)
+    return head_of_workload(workload)
+
+
+def identity_of_patch(patch: Yaml) -> Identity:
+    """The kind, the namespace and the name of the object that a patch is for."""
+    return patch["kind"], patch["metadata"].get("namespace", "default"), patch["metadata"]["name"]
+
+
+def head_of_maker(maker: Maker) -> dict[str, Any]:
+    """The first fields of a patch for the custom object of an operator."""
+    return head_of(maker.api_version, maker.kind, maker.metadata.name, maker.metadata.namespace)
+
+
 def head_of_service(service: api.Service) -> dict[str, Any]:
     """The first fields of a patch for a Service."""
     return head_of("v1", "Service", service.metadata.name, service.metadata.namespace)
@@ -150,10 +169,14 @@ def spec_fix(target: Target, spec: Yaml) -> Fix:
 
 def _workload_fix(workload: Workload, spec: Yaml) -> Fix:
     """A patch of a Rollout's list cannot be written, because kustomize would replace a custom kind's whole list."""
-    patch = {**head_of_workload(workload), "spec": spec}
-    if isinstance(workload, api.Rollout) and _has_list(spec):
-        return Fix(unwritable=(patch,), shown={"spec": spec})
-    return Fix(patches=(patch,), shown={"spec": spec})
+    own, of_pods = head_of_workload(workload), head_of_template(workload)
+    patches = [{**own, "spec": spec}]
+    if own != of_pods and "template" in spec:
+        rest = {key: value for key, value in spec.items() if key != "template"}
+        patches = [{**of_pods, "spec": {"template": spec["template"]}}, *([{**own, "spec": rest}] if rest else [])]
+    if any(each["kind"] == "Rollout" and _has_list(each) for each in patches):
+        return Fix(unwritable=tuple(patches), shown={"spec": spec})
+    return Fix(patches=tuple(patches), shown={"spec": spec})
 
 
 def _has_list(yaml: Any) -> bool:

@@ -5,7 +5,14 @@ from __future__ import annotations
 import attrs
 
 from clusterproof.models.kubernetes import api
-from clusterproof.models.kubernetes.explain.catalogue.fix import Fix, field_patch, head_of, object_fix, spec_fix
+from clusterproof.models.kubernetes.explain.catalogue.fix import (
+    Fix,
+    field_patch,
+    head_of,
+    head_of_maker,
+    object_fix,
+    spec_fix,
+)
 from clusterproof.models.kubernetes.explain.catalogue.resources import raised_quotas
 from clusterproof.models.kubernetes.explain.catalogue.target import Target, Twice
 
@@ -48,8 +55,7 @@ def more_instances(target: Target) -> Fix | None:
         return None
     if not isinstance(workload, api.Deployment | api.StatefulSet) or workload.replicas >= maker.safe_replicas:
         return None
-    head = head_of(maker.api_version, maker.kind, maker.metadata.name, maker.metadata.namespace)
-    found = object_fix(field_patch(head, maker.replicas_field, maker.safe_replicas))
+    found = object_fix(field_patch(head_of_maker(maker), maker.replicas_field, maker.safe_replicas))
     prices = (
         f"{each} selects all instances, so its requests may then reach a replica." for each in target.past_the_leader
     )

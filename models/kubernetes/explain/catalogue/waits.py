@@ -10,6 +10,7 @@ from clusterproof.models.kubernetes.explain.catalogue.fix import (
     Fix,
     field_patch,
     head_of_service,
+    head_of_template,
     head_of_workload,
     object_fix,
     pod_fix,
@@ -54,12 +55,12 @@ def do_without(target: Target, need: Need) -> Fix:
         fix = pod_fix(workload, {"initContainers": [{"name": need.container, "$patch": "delete"}]})
         condition = f"that container does nothing but wait, and the application retries {need.target}"
         return attrs.evolve(fix, shown={}).saying(f"Remove the init container {need.container}.", condition)
-    path, annotations = "metadata.annotations", workload.metadata.annotations
+    head, path, annotations = head_of_workload(workload), "metadata.annotations", workload.metadata.annotations
     if not isinstance(workload, api.Pod) and ANNOTATION in template_of(workload).annotations:
-        path, annotations = f"spec.template.{path}", template_of(workload).annotations
+        head, path, annotations = head_of_template(workload), f"spec.template.{path}", template_of(workload).annotations
     line = f"{need.target.removeprefix('Service/')}: nothing"
     declared = "\n".join([*annotations.get(ANNOTATION, "").splitlines(), line])
-    fix = Fix(patches=(merged(head_of_workload(workload), field_patch({}, path, {ANNOTATION: declared})),), shown={})
+    fix = Fix(patches=(merged(head, field_patch({}, path, {ANNOTATION: declared})),), shown={})
     return fix.saying(
         f"Change the application so that it does not wait for {need.target}, "
         f'and then declare that with the annotation {ANNOTATION}: "{line}".',

@@ -9,7 +9,7 @@ from itertools import product
 import attrs
 
 from clusterproof.data_classes import frozen
-from clusterproof.models.kubernetes.api import DaemonSet, LabelSelector, PodSpec
+from clusterproof.models.kubernetes.api import DaemonSet, LabelSelector, PodSpec, Rollout
 from clusterproof.models.kubernetes.api.selectors import matches
 from clusterproof.models.kubernetes.api.topology import HOSTNAME
 from clusterproof.models.kubernetes.components import node_objects, scheduler
@@ -26,6 +26,7 @@ from clusterproof.models.kubernetes.decisions.tolerations import find_untolerate
 from clusterproof.models.kubernetes.explain.catalogue.fix import Fix
 from clusterproof.models.kubernetes.explain.catalogue.more_nodes import add_nodes
 from clusterproof.models.kubernetes.explain.catalogue.refusals import TO_RECREATE
+from clusterproof.models.kubernetes.explain.catalogue.rollouts import recreate
 from clusterproof.models.kubernetes.explain.catalogue.target import Targets, no_targets
 from clusterproof.models.kubernetes.explain.diagnosis import codes
 from clusterproof.models.kubernetes.explain.diagnosis.disks import before_other_storage, is_attached_elsewhere
@@ -261,6 +262,9 @@ class _Rules:
         fix = None if special or not fixes else self.sufficient_fix(field, beside) or fixes[-1]
         adds_nodes = fix is not None and fix.adds_nodes
         target = self.targets(self.workload.name)
+        is_rollout = target is not None and isinstance(target.workload, Rollout) and target.workload.replicas == 1
+        if target and is_rollout and _BY_REASON[IN_USE] in special:  # that advice names the fields of a Deployment
+            return [advice(recreate(target))]
         patch = fix.patch(target) if fix and target else None
         if patch is not None and patch.documents:
             return [advice(patch, adds_nodes=adds_nodes)]

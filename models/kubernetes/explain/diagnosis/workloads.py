@@ -7,7 +7,7 @@ from collections.abc import Iterable, Mapping, Sequence
 from typing import Any
 
 from clusterproof.data_classes import frozen
-from clusterproof.models.kubernetes.api import Deployment, LabelSelector, Source, StatefulSet
+from clusterproof.models.kubernetes.api import Deployment, LabelSelector, Rollout, Source, StatefulSet
 from clusterproof.models.kubernetes.api.refs import Ref
 from clusterproof.models.kubernetes.explain.catalogue.fix import Fix, Yaml, caution_for, field_patch
 from clusterproof.models.kubernetes.manifests.yaml_writing import yaml_line
@@ -42,7 +42,11 @@ class PodOwner:
 
     def change(self, *parts: str) -> SuggestedChange:
         """A change to this object."""
-        return change(self.source, self.name, *parts)
+        found = change(self.source, self.name, *parts)
+        holder = self.manifest.template_from if isinstance(self.manifest, Rollout) else ""
+        if holder and not found.fixes and found.field.startswith(self.pod_spec):
+            return change(self.source, self.name, *parts, f"The pod template is in Deployment/{holder}.")
+        return found
 
 
 def advice(*fixes: Fix | None, of: str = "", adds_nodes: bool = False) -> SuggestedChange:

@@ -16,6 +16,7 @@ from clusterproof.models.kubernetes.api.operators import (
     UnreadField,
 )
 from clusterproof.models.kubernetes.api.refs import Ref
+from clusterproof.models.kubernetes.api.topology import HOSTNAME
 from clusterproof.models.kubernetes.api.written import WrittenObject
 from clusterproof.models.kubernetes.manifests.names import DNS_SUBDOMAIN
 from clusterproof.models.kubernetes.manifests.operator_kinds.expressions import (
@@ -182,12 +183,19 @@ def _workload(part: Yaml, written: WrittenObject, namespace: str, static: Sequen
         metadata=written.metadata,
         replicas_field=str(field),
         safe_replicas=int(replicas),
+        apart_field=_apart_field(dict(part.get("apart", {}))),
         unread=part["unread"],
         other_pods=part["otherPods"],
     )
     metadata = {"name": part["name"], "namespace": namespace, "annotations": annotations}
     manifest = {"apiVersion": "apps/v1", "kind": kind, "metadata": metadata, "spec": spec}
     return GeneratedWorkload(manifest=manifest, labels=own, annotations=annotations, maker=maker)
+
+
+def _apart_field(apart: Yaml) -> tuple[str, object] | None:
+    """The field of `requiredBy`, if it is all that a required anti-affinity between nodes lacks."""
+    is_preferred = is_true(apart.get("when", True)) and apart.get("key") == HOSTNAME
+    return next(iter(dict(apart.get("requiredBy", {})).items()), None) if is_preferred else None
 
 
 def _pod(part: Yaml, labels: Mapping[str, str]) -> Yaml:

@@ -19,11 +19,12 @@
 #   unread, otherPods     conditions on one field each, of which one suffices: the replicas are uncertain; further
 #                         pods are not drilled
 #   failover              the time until a lost leader is replaced, such as 15 or 2m; a list is added up
-#   apart, spread         the operator's anti-affinity (key, required, when); the topology keys of its soft spread
+#   apart, spread         the operator's anti-affinity (key, required, when); the topology keys of its soft spread.
+#                         `requiredBy` in `apart` has the field and value that a fix may propose to make it required
 #   pod                   one or several mappings that supply affinity, nodeSelector, priorityClassName, tolerations
 #                         and topologySpreadConstraints; they override `apart` and `spread`
-#   highlyAvailable       the field and value that a drill may propose for more instances. It proposes no other patch,
-#                         because the operator would undo it
+#   highlyAvailable       the field and value that a fix may propose for more instances. No fix edits what the
+#                         operator makes, because the operator would undo that
 # A Service has `port` (one or several) and `leader` (whether it selects only the leader). A budget has `minAvailable`
 # or `maxUnavailable`. Both may have a `selector`; default: the labels of the first workload.
 #
@@ -52,6 +53,7 @@
       when: $(spec.affinity.enablePodAntiAffinity|true)
       key: $(spec.affinity.topologyKey|kubernetes.io/hostname)
       required: $(spec.affinity.podAntiAffinityType) == required
+      requiredBy: {spec.affinity.podAntiAffinityType: required}
     pod:
       affinity: {nodeAffinity: $(spec.affinity.nodeAffinity)}
       nodeSelector: $(spec.affinity.nodeSelector)

@@ -23,7 +23,7 @@ from support.kubernetes.builder import (
 from support.kubernetes.texts import load_document_texts
 
 from clusterproof.checker.k8s.cluster.facts.applications import Application, applications
-from clusterproof.checker.k8s.cluster.facts.argo_rollouts import ROLLOUTS, without_namesakes
+from clusterproof.checker.k8s.cluster.facts.argo_rollouts import ROLLOUTS, with_resolved_rollouts
 from clusterproof.checker.k8s.cluster.selecting import services_without_workload
 from clusterproof.checker.k8s.drill.plan.shape import shape_of
 from clusterproof.models.kubernetes.setup.workloads import bare_name, full_name, template_of
@@ -92,10 +92,10 @@ def test_an_autoscaler_cannot_scale_a_daemon_set() -> None:
     ids=["its name", "its pods"],
 )
 def test_a_rollout_that_is_no_workload_of_its_own(spec: Any) -> None:
-    """A Rollout that takes its pods from a Deployment, or has the name of one, is not modelled."""
+    """A Rollout with the name of a Deployment that runs pods is not modelled."""
     text = as_text(thing("Rollout", "web", "argoproj.io/v1alpha1", spec=spec), workload())
 
-    manifests = without_namesakes(load_document_texts([("web.yaml", text)], custom=ROLLOUTS))
+    manifests = with_resolved_rollouts(load_document_texts([("web.yaml", text)], custom=ROLLOUTS))
 
     assert [type(each).__name__ for each in manifests.deployments] == ["Deployment"]
     assert [each.kind for each in manifests.others] == ["Rollout"]
