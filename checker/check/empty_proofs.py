@@ -15,7 +15,7 @@ from clusterproof.checker.results.cell import EventCell
 from clusterproof.checker.results.reasons import NEVER_GIVEN, joined_reasons
 from clusterproof.checker.results.result import CheckResult, limited
 from clusterproof.checker.results.verdict import Verdict
-from clusterproof.components import Action
+from clusterproof.components import Action, Budget
 from clusterproof.limits import Limit, LimitKind
 from clusterproof.networks import Network
 from clusterproof.runtime.external_inputs import is_built_in
@@ -24,7 +24,7 @@ from clusterproof.wording import dashed
 
 
 def without_empty_proofs(
-    result: CheckResult, system: System[Any], asked: Mapping[str, object] | None = None
+    result: CheckResult, system: System[Any], asked: Mapping[str, Budget] | None = None
 ) -> CheckResult:
     """The result, in which each verdict that would mean nothing is UNDETERMINED.
 

@@ -42,7 +42,8 @@ def _also_for_events(search: Callable[_Arguments, CheckResult]) -> Callable[_Arg
         source = _source_with_events(system, options)
         if source is None:
             asked = cluster.request.budgets if (cluster := source_of(system)) else None
-            result = complete.check_system(system, **options | {"is_whole": False})
+            options["is_whole"] = False  # it is judged below, with the budgets of the request
+            result = complete.check_system(system, **options)
             return _with_mistakes_of(system, without_empty_proofs(result, system, asked))
         return _checked(source, options)
 

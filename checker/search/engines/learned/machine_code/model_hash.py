@@ -25,7 +25,7 @@ LIBRARIES = frozenset(sys.stdlib_module_names) | {"attr", "attrs", "clusterproof
 
 def model_hash(compiled: Compiled, property_instances: Sequence[PropertyInstance], searched: Iterable[object]) -> str:
     """The hash of a system and its requested properties. `searched` is everything else that influences the result."""
-    texts = [*map(repr, searched), compiled.system.timing, compiled.system.deadlock]
+    texts = [*map(repr, searched), compiled.system.timing, str(compiled.system.deadlock)]
     texts += (f"{slot.path} {slot.role}" for slot in compiled.schema.slots)
     functions: list[Any] = [shape.cls for shape in compiled.schema.root.walk()]
     for each in compiled.instances:
