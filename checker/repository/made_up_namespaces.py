@@ -1,6 +1,6 @@
 """Keeps a made-up namespace from deciding an answer.
 
-Such a namespace cuts the ties between a chart and the other units. A tie that pods need to start is restored, so that
+Such a namespace cuts the ties between a unit and the other units. A tie that pods need to start is restored, so that
 its absence refutes nothing. A cut tie may also hide a flaw, so each one limits the proofs of its workload.
 """
 
@@ -18,14 +18,16 @@ from clusterproof.checker.repository.namespace_ties import (
     AFFINITY,
     FOR_ALL_PODS,
     Group,
+    contradict,
     label_selector,
     reserved_claim,
     restricted_namespace,
 )
-from clusterproof.checker.repository.units import Rendered
+from clusterproof.checker.repository.units import CHART, Rendered
 from clusterproof.checker.repository.variants import WORKLOADS
 from clusterproof.groups import grouped
 from clusterproof.limits import Limit, LimitKind
+from clusterproof.models.kubernetes.manifests.kinds import CLUSTER_SCOPED
 from clusterproof.models.kubernetes.manifests.resources import Resource, leaves, ref_to, with_lines_of, with_text
 
 ADVICE = "Set the `namespace` of each source in clusterproof.yaml."
@@ -35,11 +37,11 @@ _CONSTRAINTS = ("HorizontalPodAutoscaler", "NetworkPolicy", "PodDisruptionBudget
 def restore_ties(units: Sequence[Rendered]) -> list[Limit]:
     """Change the objects that a made-up namespace would keep from starting, and return the limits of the proofs."""
     limits: list[Limit] = []
-    for chart in (each for each in units if each.made_up_namespace):
-        limits += _restore_volumes(chart, units)
-        for other in (each for each in units if each is not chart):
-            limits += _lost_levels(chart, other)
-            for one, beside in ((chart, other), (other, chart)):
+    for apart in (each for each in units if each.made_up_namespace):
+        limits += _restore_volumes(apart, units)
+        for other in (each for each in units if each is not apart):
+            limits += (*_lost_levels(apart, other), *_lost_clashes(apart, other))
+            for one, beside in ((apart, other), (other, apart)):
                 limits += (
                     *_restore_affinities(one, beside),
                     *_lost_constraints(one, beside),
@@ -117,6 +119,16 @@ def _lost_waits(unit: Rendered, beside: Rendered) -> Iterator[Limit]:
         words = {word for each in texts for word in re.findall(r"[\w-]+", each)}
         for service in (each for each in services if each.name in words):
             yield limit_of(workload, f"get an answer from Service/{service.name} when it starts")
+
+
+def _lost_clashes(unit: Rendered, beside: Rendered) -> Iterator[Limit]:
+    """The workloads whose objects another unit would overwrite in one namespace. Helm would refuse to do that."""
+    if CHART in (unit.unit.kind, beside.unit.kind):
+        return
+    loose = Group([each for each in beside.resources if each.kind not in CLUSTER_SCOPED and not each.namespace])
+    for other in contradict(Group(unit.resources), loose)[:1]:
+        assumed = f"be in another namespace than {beside.unit.name}, which has its own {other.kind}/{other.name}"
+        yield from (limit_of(each, assumed) for each in workloads_of_unit(unit))
 
 
 def _lost_levels(chart: Rendered, beside: Rendered) -> Iterator[Limit]:

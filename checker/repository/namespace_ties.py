@@ -9,8 +9,9 @@ from clusterproof.checker.repository.variants import WORKLOADS
 from clusterproof.data_classes import frozen
 from clusterproof.models.kubernetes.api import LabelSelector, Requirement
 from clusterproof.models.kubernetes.api.selectors import matches
+from clusterproof.models.kubernetes.api.written import canonical, plain
 from clusterproof.models.kubernetes.decisions.pod_security_admission import ENFORCE
-from clusterproof.models.kubernetes.manifests.resources import Resource, leaves
+from clusterproof.models.kubernetes.manifests.resources import Resource, leaves, with_text
 
 Name = tuple[str, str]
 """The kind and the name of an object."""
@@ -94,6 +95,22 @@ def are_tied(one: Group, other: Group) -> bool:
 def collide(one: Group, other: Group) -> bool:
     """Whether the names or the labels of two groups would be confused in one namespace."""
     return not one.names.isdisjoint(other.names) or one.captures(other) or other.captures(one)
+
+
+def contradict(one: Group, other: Group) -> list[Resource]:
+    """The objects that two applications describe differently under one name, as the other one has them.
+
+    Groups that share a workload are one application, and so have none.
+    """
+    if any(kind == _ANY_WORKLOAD for kind, _ in one.names & other.names):
+        return []
+    own = {(each.group, each.kind, each.name): each for each in one.objects}
+    pairs = ((own.get((each.group, each.kind, each.name)), each) for each in other.objects if each.name)
+    return [theirs for mine, theirs in pairs if mine is not None and _content(mine) != _content(theirs)]
+
+
+def _content(resource: Resource) -> str:
+    return canonical(plain(with_text(resource.node, ("metadata", "namespace"), "")))
 
 
 def restricted_namespace(resource: Resource) -> str:

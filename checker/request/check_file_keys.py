@@ -86,6 +86,7 @@ _ASSIGNMENT: Schema = {"type": "string", "pattern": "="}
 
 _OF_ANY_SOURCE = {
     "namespace": _NAMESPACE,
+    "made_up_namespace": Key("keeps the source apart from others until you set `namespace`", lambda: TEXT),
     "optional": Key("true: if it cannot be rendered, reports say so, but may pass", lambda: {"type": "boolean"}),
 }
 SOURCES: Mapping[str, Mapping[str, Key]] = {
@@ -100,7 +101,6 @@ SOURCES: Mapping[str, Mapping[str, Key]] = {
         ),
         "release": Key("the name of the release; default: that of the chart", lambda: TEXT),
         **_OF_ANY_SOURCE,
-        "made_up_namespace": Key("keeps the chart apart from other sources until you set `namespace`", lambda: TEXT),
         "repository": Key("the URL of a remote chart's repository; needs --fetch", lambda: TEXT),
         "version": Key("the version of a remote chart", lambda: {"type": ["string", "number"]}),
     },

@@ -16,7 +16,7 @@ from support.kubernetes.builder import app, as_text, default_class, disk, mounts
 from clusterproof.checker.k8s.events.catalogue import EVENTS
 from clusterproof.checker.k8s.overlaps import pairs
 from clusterproof.checker.reports.terminal import wait_advice
-from clusterproof.checker.repository.fixes.diffs import FIRST_STEP, SECOND_STEP
+from clusterproof.checker.repository.fixes.diffs import FIRST_STEP, NEW_RELEASE, RUNNING_RELEASE, SECOND_STEP
 from clusterproof.event_names import shown_event, shown_events
 
 pytestmark = [pytest.mark.slow, pytest.mark.usefixtures("in_empty_folder")]
@@ -99,6 +99,24 @@ def test_the_two_steps_as_values_of_a_chart() -> None:
     first, second = said.partition(FIRST_STEP)[2].split(SECOND_STEP)
     assert f"+ update: {{{NO_SURGE}}}" in first
     assert f"| update: - {NO_SURGE} + type: Recreate" in second
+
+
+@pytest.mark.skipif(not shutil.which("helm"), reason="needs helm")
+def test_a_value_for_the_type_of_the_strategy_comes_first() -> None:
+    """The value mends the chart, and only a release that runs needs the template."""
+    web = yaml.safe_dump(workload(pod=mounts("data"), strategy={"type": "VALUE"}))
+    Path("chart/templates").mkdir(parents=True)
+    Path("chart/Chart.yaml").write_text("apiVersion: v2\nname: chart\nversion: 1.0.0\n")
+    Path("chart/values.yaml").write_text("update: RollingUpdate\n")
+    Path("chart/templates/web.yaml").write_text(web.replace("VALUE", "{{ .Values.update }}"))
+    Path("chart/templates/disk.yaml").write_text(as_text(*WITH_DISK[1:]))
+
+    said = run_on("check --event=rollout -f chart").screen
+    Path("chart/values.yaml").write_text("update: Recreate\n")
+
+    value, template = said.partition(NEW_RELEASE)[2].split(RUNNING_RELEASE)
+    assert ("+ update: Recreate" in value, f"+ {NO_SURGE}" in template) == (True, True)
+    assert run_on("check --event=rollout -f chart").code == 0
 
 
 @pytest.mark.parametrize(

@@ -27,6 +27,8 @@ from clusterproof.models.kubernetes.manifests.yaml_writing import INDENT, MAX_FL
 
 FIRST_STEP = "step 1 of 2, which only prepares the fix"
 SECOND_STEP = "step 2 of 2, after you have applied step 1"
+NEW_RELEASE = "enough for a new release"
+RUNNING_RELEASE = "a running release needs this first; undo it with the value"
 
 
 def diffs_of(fix: Fix, written: Sequence[WrittenObject], secret_values: Collection[str]) -> tuple[Diff, ...]:
@@ -38,11 +40,14 @@ def diffs_of(fix: Fix, written: Sequence[WrittenObject], secret_values: Collecti
 
 
 def _two_steps(fix: Fix, first_patch: Yaml, old: WrittenObject, writer: _Writer) -> tuple[Diff, Diff]:
-    """The edit of the first step, and the edit of its result."""
+    """The edit of the first step, and the edit of its result. A value that makes the whole fix comes first."""
     assert len(fix.patches) == 1, "the second step would hide the other patches"
     first_fix, between = attrs.evolve(fix, patches=(first_patch,)), patched(old, first_patch)
     (first,) = _edits(first_fix, [old], writer)
     before, after = values_to_set(first_fix, [old]), values_to_set(fix, [between])
+    if not before and values_to_set(fix, [old]):  # only the preparation needs the template
+        (whole,) = _edits(fix, [old], writer)
+        return attrs.evolve(whole, heading=NEW_RELEASE), attrs.evolve(first, heading=RUNNING_RELEASE)
     is_of_values = bool(before and after)
     if not is_of_values:
         before, after = value_of(between.node)["spec"], fix.patches[0]["spec"]

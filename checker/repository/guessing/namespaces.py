@@ -1,7 +1,8 @@
-"""Chooses the namespaces of units that name none. One is made up only for a chart that collides with another unit."""
+"""Chooses the namespaces of units that name none. One is made up only for a unit that collides with another unit."""
 
 from __future__ import annotations
 
+import os
 import re
 from collections.abc import Collection, Iterable, Iterator, Mapping, Sequence
 from enum import IntEnum
@@ -13,6 +14,7 @@ from clusterproof.checker.repository.namespace_ties import (
     Group,
     are_tied,
     collide,
+    contradict,
     reserved_claim,
     restricted_namespace,
 )
@@ -63,6 +65,24 @@ def guessed_namespaces(units: Sequence[Rendered], undecided: Collection[Rendered
             found[unit] = GuessedNamespace(_release(unit), is_made_up=True)
         elif (namespace := chooser.places[group].namespace) != DEFAULT:
             found[unit] = GuessedNamespace(namespace)
+    in_default = {unit: group for unit, group in loose.items() if unit.unit.kind != CHART and not found[unit].name}
+    return found | _parted(in_default, chooser.places)
+
+
+def _parted(groups: Mapping[Rendered, Group], everything: Collection[Group]) -> dict[Rendered, GuessedNamespace]:
+    """A namespace for each application that contradicts another one, if only the default joins the two.
+
+    A folder without pods may be an old copy, and one that is tied to another has to stay with it. These still clash.
+    """
+    staying = {unit: group for unit, group in groups.items() if group.pods and unit.unit.path}
+    paths = {unit: unit.unit.path for unit in staying if unit.unit.path}
+    found: dict[Rendered, GuessedNamespace] = {}
+    for unit, group in reversed([*staying.items()]):
+        clashes = any(contradict(group, each) for each in staying.values() if each is not group)
+        if clashes and not any(are_tied(group, each) for each in everything if each is not group):
+            del staying[unit]
+            words = re.findall("[a-z0-9]+", os.path.relpath(paths[unit], os.path.commonpath([*paths.values()])).lower())
+            found[unit] = GuessedNamespace("-".join(words)[-63:].strip("-") or "apart", is_made_up=True)
     return found
 
 

@@ -79,7 +79,7 @@ class Entry:
             return self
         key, to_do = "namespace", "The namespace is a guess. Make sure that it is the right one."
         if guess.is_made_up:
-            key, to_do = "made_up_namespace", "This chart collides with another source. Set its real `namespace`."
+            key, to_do = "made_up_namespace", "This source collides with another one. Set its real `namespace`."
         return evolve(self, fields={**self.fields, key: guess.name}, to_do=f"{self.to_do} {to_do}".strip())
 
     @cached_property
@@ -158,11 +158,12 @@ class _Proposer:
             doubt = self._doubt(each)
             # The trial places the charts, because only it renders them with the values of their recipes.
             namespace = each.assumed_namespace if each.unit.kind == CHART else each.likely_namespace
-            for entry in self._entries_of(each.unit, whole_folders=not (doubt or namespace)):
+            apart = each.guessed_namespace if each.made_up_namespace and each.unit.kind != CHART else None
+            for entry in self._entries_of(each.unit, whole_folders=not (doubt or namespace or apart)):
                 fields = {**entry.fields, **({"namespace": namespace} if namespace else {})}
                 to_do = f"Remove this source unless you deploy it: {doubt}." if doubt else ""
                 to_do = f"{to_do} {entry.to_do}".strip()  # it stays, because without the file its flaws fail the run
-                yield evolve(entry, fields=fields, to_do=to_do, is_question=bool(doubt))
+                yield evolve(entry, fields=fields, to_do=to_do, is_question=bool(doubt)).with_namespace(apart)
         yield from self._commands()
         yield from self._skipped()
 
@@ -254,7 +255,8 @@ class _Proposer:
     @cached_property
     def _plain_folders(self) -> dict[Path, Sequence[Path]]:
         """The files of the units of plain files that are not in doubt and need no `namespace`, by their folder."""
-        units = (e for e in self._roots if e.unit.kind == FILES and not (self._doubt(e) or e.likely_namespace))
+        plain = (each for each in self._roots if each.unit.kind == FILES)
+        units = (each for each in plain if not (self._doubt(each) or each.likely_namespace or each.made_up_namespace))
         found: dict[Path, Sequence[Path]] = {}
         for files in (self.search.read[each].files for each in units):
             found[files[0].parent] = [*found.get(files[0].parent, ()), *files]
