@@ -21,6 +21,12 @@ class Growth(str):
     __slots__ = ()
 
 
+class Hindered(str):
+    """The part that names another finding, which has kept the search from this verdict."""
+
+    __slots__ = ()
+
+
 class Hint(str):
     """A part that says what to write. It stands on a line of its own, after the others."""
 

@@ -12,6 +12,7 @@ from clusterproof.checker.k8s.recovery.plan import EventPlan, WorkloadGroup
 from clusterproof.checker.k8s.recovery.questions import UNASKED_KINDS, Question
 from clusterproof.checker.reports.conclusion.verdict_answers import what_goes_wrong
 from clusterproof.checker.results.cell import CellKey, EventCell, joined_cell
+from clusterproof.checker.results.reasons import Hindered
 from clusterproof.checker.results.result import PropertyResult
 from clusterproof.checker.results.trace import Trace
 from clusterproof.checker.results.verdict import Verdict
@@ -136,7 +137,7 @@ def _qualifies(limit: Limit, row: str, group: WorkloadGroup, owners: Owners) -> 
 
 
 def _hidden_by(blocking: Iterable[str]) -> str:
-    return (
+    return Hindered(
         f"A drain never finishes because of {some_of(sorted(blocking))}. Fix that first, and then run the check again."
     )
 

@@ -12,13 +12,27 @@ from clusterproof.checker.reports.conclusion.report_data import ReportData
 from clusterproof.checker.reports.diagnostics.diagnostic import Diagnostic, Level
 from clusterproof.checker.request.omissions import unread_count
 from clusterproof.checker.request.request import OUTAGE, FaultChoice, times
-from clusterproof.checker.results.cell import COMBINED, LIMITED, NONE_FOUND, NOT_ASKED, SIMULATED, UNCHANGED, EventCell
+from clusterproof.checker.results.cell import (
+    COMBINED,
+    LIMITED,
+    NONE_FOUND,
+    NOT_ASKED,
+    SEE_ERROR,
+    SIMULATED,
+    UNCHANGED,
+    EventCell,
+)
 from clusterproof.event_names import shown_event
 from clusterproof.wording import counted, paragraph, series
 
 MAX_EVENTS = 2
 """More are counted."""
-_IN_A_TALLY = {LIMITED: "PROVED with a caveat", NONE_FOUND: "without a counterexample", SIMULATED: "only simulated"}
+_IN_A_TALLY = {
+    SEE_ERROR: "withheld because of an error",
+    LIMITED: "PROVED with a caveat",
+    NONE_FOUND: "without a counterexample",
+    SIMULATED: "only simulated",
+}
 
 
 def first_line(outcome: ReportData, diagnostics: Sequence[Diagnostic]) -> str:
@@ -73,7 +87,7 @@ def _workloads(outcome: ReportData) -> set[str]:
 
 
 def _asked_cells(outcome: ReportData) -> list[EventCell]:
-    return [each for each in outcome.result.cells if each.word not in (NOT_ASKED, UNCHANGED)]
+    return [each for each in outcome.shown.cells if each.word not in (NOT_ASKED, UNCHANGED)]
 
 
 def _events(outcome: ReportData) -> list[str]:

@@ -43,7 +43,15 @@ def counterexample_diagnostics(outcome: ReportData) -> Iterator[Diagnostic]:
     failing = [(answer, one) for answer, one in outcome.judgement.answered if answer.state == "finding"]
     by_trace = grouped((id(trace), answer) for answer, one in failing for trace in one.traces)
     for finding in _flaws([one for one in outcome.judgement.unexpected if one.traces]):
-        yield _of_flaw(finding, [answer for each in finding.traces for answer in by_trace[id(each)]], outcome)
+        found = _of_flaw(finding, [answer for each in finding.traces for answer in by_trace[id(each)]], outcome)
+        yield evolve(found, keys=tuple(dict.fromkeys((*found.keys, *_mistakes_behind(found, outcome)))))
+
+
+def _mistakes_behind(found: Diagnostic, outcome: ReportData) -> Iterator[FlawKey]:
+    """A mistake with the same code in the same line is the same flaw, although it names the Service of a workload."""
+    for mistake, answer in outcome.judgement.mistakes:
+        if found.place and (mistake.code, answer.place) == (found.code, found.place):
+            yield FlawKey((mistake.code,), mistake.objects)
 
 
 def _flaws(refuted: Sequence[PropertyResult]) -> Iterator[Finding]:

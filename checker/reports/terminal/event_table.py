@@ -9,6 +9,7 @@ from clusterproof.checker.reports.conclusion.answers import all_findings
 from clusterproof.checker.reports.conclusion.flux_controllers import FLUX, flux_controllers
 from clusterproof.checker.reports.conclusion.headline import added_faults
 from clusterproof.checker.reports.conclusion.report_data import ReportData
+from clusterproof.checker.reports.terminal.caveats import caveats_of
 from clusterproof.checker.reports.terminal.proof_basis import merged_limits
 from clusterproof.checker.reports.terminal.table_layout import GAP, table_lines
 from clusterproof.checker.reports.terminal.wait_advice import advice_for, how_to_fail
@@ -17,9 +18,11 @@ from clusterproof.checker.results.cell import (
     MAY_WAIT,
     NONE_FOUND,
     NOT_ASKED,
+    SEE_ERROR,
     SIMULATED,
     SIMULATED_WAIT,
     ZONE_LOST,
+    CellKey,
     EventCell,
 )
 from clusterproof.checker.results.verdict import Verdict
@@ -31,7 +34,7 @@ MAX_ROWS = 8
 
 _FAILS, _IS_OPEN, _IS_EXPECTED, _HAS_LIMIT, _IS_FINE = range(5)
 """The ranks of rows: how much attention each needs, the most first."""
-_RANKS = {"ERROR": _FAILS, "REFUTED": _FAILS, "UNDETERMINED": _IS_OPEN}
+_RANKS = {"ERROR": _FAILS, "REFUTED": _FAILS, SEE_ERROR: _FAILS, "UNDETERMINED": _IS_OPEN}
 _RANKS |= dict.fromkeys((LIMITED, SIMULATED, SIMULATED_WAIT), _HAS_LIMIT)
 
 
@@ -45,7 +48,7 @@ class Row(NamedTuple):
 
 def table_rows(outcome: ReportData) -> tuple[list[str], list[Row]]:
     """The events, and the rows in the order in which they need attention."""
-    by_workload = grouped((each.workload, each) for each in outcome.result.cells)
+    by_workload = grouped((each.workload, each) for each in outcome.shown.cells)
     longest_first = sorted(by_workload.values(), key=len, reverse=True)
     events = [*dict.fromkeys(each.event for row in longest_first for each in row)]
     states = grouped(((each.about, each.after), each.state) for each in all_findings(outcome.answers))
@@ -79,11 +82,21 @@ def fits_a_screen(outcome: ReportData) -> bool:
     return len(_short_rows(outcome)) <= MAX_ROWS
 
 
+def _failing(outcome: ReportData) -> set[str]:
+    return {each.about for each in outcome.answers if each.after and each.fails}
+
+
+def limited_cells_on_screen(outcome: ReportData) -> set[CellKey]:
+    """The cells that the first screen shows as `PROVED, but`."""
+    limited, failing = {each.key for each in outcome.shown.cells if each.printed_word == LIMITED}, _failing(outcome)
+    return limited if fits_a_screen(outcome) else {(name, event) for name, event in limited if name in failing}
+
+
 def event_table(outcome: ReportData, *, is_whole: bool) -> Iterator[str]:
     """A row for each workload and a column for each event. A long table keeps only the rows that fail."""
     events, rows = table_rows(outcome)
     if not is_whole:
-        failing = {each.about for each in outcome.answers if each.after and each.fails}
+        failing = _failing(outcome)
         rows = _short_rows(outcome) if fits_a_screen(outcome) else [e for e in rows if e.name in failing]
     shown = [each for number, each in enumerate(rows) if is_whole or number < MAX_ROWS or each.rank == _FAILS]
     if shown:
@@ -103,7 +116,7 @@ def meaning(outcome: ReportData) -> str:
         return f'Random runs tested whether {claim}. The result "{NONE_FOUND}" is not a proof.'
     faults = added_faults(outcome)
     also = f", alone or together with {faults}" if faults else ""
-    if all(each.word not in (Verdict.PROVED.value, LIMITED) for each in outcome.result.cells):
+    if all(each.word not in (Verdict.PROVED.value, LIMITED) for each in outcome.shown.cells):
         return f"The table shows whether {claim} after one event{f' with {faults}' if faults else ''}."
     if subject.omits_recovery:
         return f"PROVED means only that {claim} if one event happens{also}. Full recovery was not checked."
@@ -112,10 +125,14 @@ def meaning(outcome: ReportData) -> str:
 
 def qualifications(outcome: ReportData) -> Iterator[tuple[str, list[str]]]:
     """What the words in the cells mean for this run, each under its heading."""
-    cells = outcome.result.cells
+    cells = outcome.shown.cells
     yield MAY_WAIT, [*_waiting_lines([each for each in cells if each.may_wait])]
-    limits = dict.fromkeys((*outcome.result.shown_caveats, *outcome.subject.input_limits) if cells else ())
-    yield "but", [*map(str, merged_limits(limits, len(cells)))]
+    if cells:
+        texts = (each.text for each in caveats_of(outcome.shown, len(cells), lambda limit: limit))
+        others = (each for each in outcome.subject.input_limits if each not in outcome.shown.shown_caveats)
+        yield "but", [*texts, *map(str, merged_limits(others, len(cells)))]
+    if any(each.has_error for each in cells):
+        yield SEE_ERROR, ["The workload has an error that the search does not cover, so nothing is proved about it."]
     if any(each.after and each.state == "known" for each in outcome.answers):
         yield "known", ["A known finding is in the baseline or the earlier version, so it does not fail the run."]
 

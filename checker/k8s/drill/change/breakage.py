@@ -43,6 +43,7 @@ def breakage_of(environment: str, found: ChangeResult, scope: Scope) -> Breakage
     notes = [*_of_notes(found, wanted)]
     told = {answer.key for each in notes for answer in each.answers}
     cells = [*_of_cells(found, [each for each in wanted if each.key not in told])]
+    notes = [_with_lost_routes(each, cells) for each in notes]
     lacking = {name for e in notes if e.fails and e.diagnostic.code == lost_name.name for name in e.workloads}
     cells = [each for each in cells if not _follows_from(lacking, each)]
     is_played = any(each.name == CHANGE.name and each.state in ("holds", "known") for each in answers)
@@ -53,6 +54,15 @@ def breakage_of(environment: str, found: ChangeResult, scope: Scope) -> Breakage
         is_harmless=is_played and not wanted,
         data=changed_objects(found),
     )
+
+
+def _with_lost_routes(note: Break, cells: Sequence[Break]) -> Break:
+    """A route to a missing Service leads to no workload. It strikes those that have answered its address before."""
+    if note.workloads or note.diagnostic.code != lost_name.name:
+        return note
+    lost = {name for key in note.diagnostic.keys for name in key.objects[1:]}
+    behind = [answer for each in cells for answer in each.answers if not lost.isdisjoint(answer.objects)]
+    return attrs.evolve(note, workloads=_workloads(behind))
 
 
 def _follows_from(lacking: AbstractSet[str], found: Break) -> bool:
