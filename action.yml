@@ -28,8 +28,8 @@ inputs:
     default: "false"
   cache:
     description: >-
-      "true" keeps the charts of --fetch between runs. Pull requests of forks can read that cache,
-      so write "false" if a public repository uses private charts
+      "true" keeps the charts of --fetch between runs, but only in a private repository,
+      because pull requests of forks can read the cache
     default: "true"
   programs:
     description: >-
@@ -63,9 +63,10 @@ runs:
       run: |
         echo "id=$(echo "$GITHUB_WORKFLOW $GITHUB_JOB $ARGS" | cksum | cut -d ' ' -f 1)" >> "$GITHUB_OUTPUT"
         echo "charts=${XDG_CACHE_HOME:-$HOME/.cache}/clusterproof/charts" >> "$GITHUB_OUTPUT"
+    # Anybody's fork can read the cache of a public repository. Charts are saved only if this step has run.
     - uses: actions/cache/restore@v5
       id: restored
-      if: inputs.cache == 'true' && contains(inputs.args, '--fetch')
+      if: inputs.cache == 'true' && github.event.repository.private && contains(inputs.args, '--fetch')
       with:
         path: ${{ steps.job.outputs.charts }}
         key: clusterproof-charts-${{ steps.job.outputs.id }}-
