@@ -2,13 +2,15 @@
 
 from __future__ import annotations
 
+import os
 import shutil
 import subprocess
 import sysconfig
+import zlib
 from pathlib import Path
 from typing import TYPE_CHECKING
 
-from clusterproof.checker.atomic_files import write_atomically
+from clusterproof.checker.atomic_files import atomic_writer, write_atomically
 from clusterproof.checker.render.drawing.dot import layout_dot
 from clusterproof.checker.render.drawing.svg import svg_text
 from clusterproof.checker.render.escape import file_stem, printable
@@ -23,6 +25,10 @@ TIMEOUT_SECONDS = 60
 # Readable on a high-resolution screen; SVG needs no resolution.
 PNG_DOTS_PER_INCH = "144"
 INSTALL = "install Graphviz, or `pip install graphviz-pure`"
+_PNG_TEXT = b"tEXtSoftware\0clusterproof"
+_MARKS = {".dot": b"digraph clusterproof {", ".svg": b"<!-- Title: clusterproof ", ".png": _PNG_TEXT}
+"""What shows that clusterproof has written a file. Graphviz puts the name of the graph into its SVG."""
+_PNG_HEADER_BYTES = 33
 
 
 @frozen
@@ -52,7 +58,7 @@ def write_graph(graph: graphviz.Digraph, directory: Path, stem: str, svg: str = 
     programs = renderers()
     if svg:
         paths.append(source.with_suffix(".svg"))
-        write_atomically(paths[-1], svg)
+        write_atomically(paths[-1], f"{svg}{_MARKS['.svg'].decode()}-->\n")
     for form in ("png",) if svg else ("svg", "png"):
         failure = ""
         for program in programs:
@@ -67,6 +73,21 @@ def write_graph(graph: graphviz.Digraph, directory: Path, stem: str, svg: str = 
         names = " and ".join(each.name for each in paths)
         return Pictures(paths, f"wrote only {names}, because no program here draws it: {INSTALL}")
     return Pictures(paths, f"could not draw {source.name} as {'; '.join(failures)}" if failures else "")
+
+
+def foreign_files(directory: Path, stem: str) -> list[Path]:
+    """The files that a picture would replace, and that clusterproof has not written."""
+    marks = {directory / f"{file_stem(stem)}{ending}": mark for ending, mark in _MARKS.items()}
+    existing = (path for path in marks if os.path.lexists(path))
+    return [path for path in existing if not (path.is_file() and marks[path] in path.read_bytes())]
+
+
+def _mark_png(path: Path) -> None:
+    """Add a chunk of text after the header. Source: https://www.w3.org/TR/png-3/#11tEXt"""
+    content = path.read_bytes()
+    chunk = (len(_PNG_TEXT) - len("tEXt")).to_bytes(4) + _PNG_TEXT + zlib.crc32(_PNG_TEXT).to_bytes(4)
+    with atomic_writer(path) as file:
+        file.write(content[:_PNG_HEADER_BYTES] + chunk + content[_PNG_HEADER_BYTES:])
 
 
 def renderers() -> list[Path]:
@@ -92,6 +113,8 @@ def _draw(program: Path, source: Path, picture: Path, form: str) -> str:
         problem = error.strerror or "does not start"
     else:
         if done.returncode == 0 and picture.is_file():
+            if form == "png":
+                _mark_png(picture)
             return ""
         problem = (done.stderr.strip().splitlines() or [f"exit code {done.returncode}"])[0]
     picture.unlink(missing_ok=True)
