@@ -194,6 +194,18 @@ def test_what_was_not_drilled_is_not_gone(command: Command) -> None:
     assert ("fixed   web has 1 replica" in changes, "db" in changes) == (True, False)
 
 
+def interrupt_second_simulation(monkeypatch: pytest.MonkeyPatch, sent: signal.Signals) -> None:
+    """Let a signal arrive after the first simulation of a drill."""
+    left = iter([Player.play])
+
+    def only_one(*given: Any) -> Any:
+        for play in left:
+            return play(*given)
+        return signal.raise_signal(sent)
+
+    monkeypatch.setattr(Player, "play", only_one)
+
+
 def assert_marked_as_interrupted() -> None:
     """Assert that no file of a run looks complete."""
     data, (run,) = json.loads(Path("r.json").read_text()), json.loads(Path("r.sarif").read_text())["runs"]
@@ -210,19 +222,43 @@ def test_an_interrupted_drill_says_so_in_every_file(
 ) -> None:
     """After Ctrl-C or SIGTERM between two simulations without an outage, no file looks like a clean run."""
     Path("two.yaml").write_text(application("web", 2) + application("api", 3))
-    left = iter([Player.play])
-
-    def only_one(*given: Any) -> Any:
-        for play in left:
-            return play(*given)
-        return signal.raise_signal(sent)
-
-    monkeypatch.setattr(Player, "play", only_one)
+    interrupt_second_simulation(monkeypatch, sent)
 
     assert (
         command(*DRILL, "--event=worker-lost", "--event=rollout", "--cores=1", "-f", "two.yaml", *ALL_FILES).code == 3
     )
     assert_marked_as_interrupted()
+
+
+@pytest.mark.slow
+@pytest.mark.parametrize("sent", [signal.SIGINT, signal.SIGTERM, None])
+def test_only_a_complete_run_replaces_a_baseline(
+    sent: signal.Signals | None, command: Command, monkeypatch: pytest.MonkeyPatch
+) -> None:
+    """After Ctrl-C or SIGTERM, the JSON stays as it was, and a line says so."""
+    Path("web.yaml").write_text(application("web", 1))
+    words = *DRILL, "--event=worker-lost", "--event=rollout", "--cores=1", "-f=web.yaml", "--json=r.json"
+    command(*words)
+    before = Path("r.json").read_text()
+    Path("web.yaml").write_text(application("api", 1) + application("db", 2))
+    if sent:
+        interrupt_second_simulation(monkeypatch, sent)
+
+    ran = command(*words)
+
+    assert (Path("r.json").read_text() == before) == ("r.json stays as it was" in ran.err) == bool(sent)
+    assert ran.code != 0
+
+
+@pytest.mark.slow
+def test_an_interrupted_check_keeps_a_baseline(bridge: Path, command: Command) -> None:
+    """The other files are no baselines, so they are replaced, and do not look complete."""
+    bridge.write_text(bridge.read_text() + STOPPED)
+    for name in ("r.json", "r.xml"):
+        Path(name).write_text('{"exit_code": 1}')
+
+    assert command("check", "bridge.py:interrupted", *ALL_FILES).code == 3
+    assert [Path(name).read_text() == '{"exit_code": 1}' for name in ("r.json", "r.xml")] == [True, False]
 
 
 @pytest.mark.slow
