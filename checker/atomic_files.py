@@ -4,14 +4,10 @@ from __future__ import annotations
 
 import os
 import shutil
-import sys
 from collections.abc import Iterator, Mapping
 from contextlib import ExitStack, contextmanager, suppress
 from pathlib import Path
 from typing import BinaryIO
-
-_MARK_OF_LIVE = "clusterproof/status-only"
-"""An annotation of the Inventory that `--live` adds to its objects. No format escapes any of its characters."""
 
 
 def cache_folder() -> Path:
@@ -22,15 +18,6 @@ def cache_folder() -> Path:
 def write_atomically(path: Path, text: str, *, is_private: bool = False) -> None:
     """Write a text file atomically, and create its folders. Raises OSError with the name of the file."""
     write_together({path: text}, is_private=is_private)
-
-
-def write_result(path: Path, text: str) -> None:
-    """Write a dump, a trace or a report. If it has what `--live` has read, it is private, and a line says why."""
-    is_private = _MARK_OF_LIVE in text
-    write_atomically(path, text, is_private=is_private)
-    if is_private:
-        holds = "the variables and commands of containers, which may include passwords"
-        sys.stderr.write(f"{str(path)!r} has mode 0600, because it holds {holds}\n")
 
 
 def write_together(texts: Mapping[Path, str], *, is_private: bool = False) -> None:

@@ -21,14 +21,14 @@ Recorded = Mapping[str, Mapping[str, object]]
 
 
 def recorded_fields(applied: Sequence[Any]) -> dict[str, dict[str, object]]:
-    """The fields of the objects in the manifests, for a later comparison, without the values of Secrets.
+    """The fields of the objects in the manifests, for a later comparison, without Secrets and credentials.
 
     applied: as in `Subject`.
     """
     from clusterproof.models.kubernetes.api.refs import Ref
 
     unknown = {str(Ref.to(each)) for manifests in applied for each in (*manifests.others, *manifests.custom_resources)}
-    found = _masked_fields(applied)
+    found = _fields(applied, _maskings(applied)[0])
     for name, fields in found.items():
         is_unknown = name.split()[0] in unknown
         for path, value in fields.items():
@@ -37,12 +37,14 @@ def recorded_fields(applied: Sequence[Any]) -> dict[str, dict[str, object]]:
     return found
 
 
-def _masked_fields(applied: Sequence[Any]) -> dict[str, dict[str, object]]:
-    from clusterproof.models.kubernetes.manifests.secret_values import SecretValues
+def _maskings(applied: Sequence[Any]) -> list[Callable[[Any], Any]]:
+    """How this release masks an object, and how earlier ones did."""
+    from clusterproof.models.kubernetes.manifests.credentials import with_one_mask
+    from clusterproof.models.kubernetes.manifests.secret_values import MASK, SecretValues
 
     secrets = SecretValues({value for manifests in applied for value in manifests.secret_values})
     secrets.keep_referenced_keys(each.node for manifests in applied for each in manifests.written)
-    return _fields(applied, secrets.masked_object)
+    return [lambda value: with_one_mask(secrets.masked_object(value), MASK), secrets.masked_object, lambda value: value]
 
 
 def _fields(applied: Sequence[Any], masked: Callable[[Any], Any]) -> dict[str, dict[str, object]]:
@@ -61,8 +63,7 @@ def changes_since(recorded: object, applied: Sequence[Any]) -> str:
     """Describe the changes in one line; empty if nothing has, or if the trace does not contain the old values."""
     if not (recorded and isinstance(recorded, Mapping) and all(isinstance(e, Mapping) for e in recorded.values())):
         return ""
-    versions = (_masked_fields(applied), _fields(applied, lambda value: value))  # earlier releases masked nothing
-    lines = min(([*_changes(recorded, each)] for each in versions), key=len)
+    lines = min(([*_changes(recorded, _fields(applied, each))] for each in _maskings(applied)), key=len)
     more = [f"and {len(lines) - MAX_LISTED} more"] if len(lines) > MAX_LISTED else []
     return "; ".join([*lines[:MAX_LISTED], *more])
 

@@ -12,7 +12,7 @@ from clusterproof.checker.atomic_files import write_atomically
 from clusterproof.checker.render.escape import file_stem, numbered
 from clusterproof.checker.reports.diagnostics.findings import repeated_traces
 from clusterproof.checker.reports.terminal.output import not_written
-from clusterproof.checker.request.shared_traces import as_file, embedding_warning
+from clusterproof.checker.request.shared_traces import as_file
 from clusterproof.checker.results.result import CheckResult
 from clusterproof.checker.results.trace import Trace
 from clusterproof.data_classes import frozen
@@ -27,8 +27,6 @@ class Evidence:
     files: tuple[Path, ...] = ()
     message: str = ""
     """Why some files are missing; empty if none is."""
-    warning: str = ""
-    """What to know before sharing them; empty for nothing."""
     has_failed: bool = False
     """Whether a file could not be written."""
 
@@ -55,7 +53,7 @@ def write_evidence(found: Sequence[Trace], directory: Path, others: Iterable[Pat
     taken = [each.stem for each in others if os.path.realpath(each.parent) == os.path.realpath(directory)]
     traces: dict[int, Path] = {}
     files: list[Path] = []
-    message, warning = "", embedding_warning(each.run.get("request", {}) for each in found)
+    message = ""
     try:
         traces = _trace_files(found, directory, taken)
         for trace in found:
@@ -68,8 +66,8 @@ def write_evidence(found: Sequence[Trace], directory: Path, others: Iterable[Pat
             files += drawn
             message = message or problem
     except OSError as error:  # the verdict is printed anyway
-        return Evidence(traces=traces, files=tuple(files), message=not_written(error), warning=warning, has_failed=True)
-    return Evidence(traces=traces, files=tuple(files), message=message, warning=warning)
+        return Evidence(traces=traces, files=tuple(files), message=not_written(error), has_failed=True)
+    return Evidence(traces=traces, files=tuple(files), message=message)
 
 
 def _trace_files(traces: Iterable[Trace], directory: Path, taken: Iterable[str] = ()) -> dict[int, Path]:

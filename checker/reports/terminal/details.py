@@ -54,7 +54,7 @@ def details(outcome: ReportData, diagnostics: Sequence[Diagnostic] = (), changes
         counts = iter([("searched", [extent(outcome), *scenario_lines(result)])])
     written = [
         ("wrote", [", ".join(map(str, outcome.evidence.files))]),
-        ("", [outcome.evidence.message, outcome.evidence.warning]),
+        ("", [outcome.evidence.message]),
     ]
     statistics = [("functions", statistics_rows(result.statistics)), ("not reduced", result.unmerged[:MAX_UNMERGED])]
     unknown = [("unchecked", each) for each in unknown_pod_lines(outcome.subject, result)]

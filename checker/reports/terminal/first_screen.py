@@ -194,7 +194,6 @@ def _scope(outcome: ReportData) -> Iterator[tuple[str, Iterable[str]]]:
     yield "verified", [result.verified]
     yield "wrote", [f"{counted(len(evidence.files), 'file')} to {evidence.files[0].parent}"] if evidence.files else []
     yield "", [evidence.message]
-    yield "warning", [evidence.warning]
 
 
 def extent(outcome: ReportData) -> str:

@@ -111,7 +111,7 @@ def _indented(lines: Iterator[DiffLine]) -> Iterator[DiffLine]:
 
 
 class _Writer:
-    """Writes the lines of a diff, without the values of Secrets."""
+    """Writes the lines of a diff, without the values of Secrets and other credentials."""
 
     def __init__(self, secret_values: Collection[str]) -> None:
         self._masked = SecretValues(set(secret_values)).masked_fields

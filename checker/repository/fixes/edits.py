@@ -29,7 +29,7 @@ _SERVER_KEYS = MERGE_KEYS | {"topologySpreadConstraints": ("topologyKey",)}
 def edits_json(
     fixes: Iterable[Fix], written: Sequence[WrittenObject], secret_values: Collection[str]
 ) -> list[dict[str, Any]]:
-    """One edit for each object that some fixes change. An edit that would show the value of a Secret has no body.
+    """One edit for each object that some fixes change. An edit with a credential or its mask has no body.
 
     A trial plays a single rollout, for which all other objects are ready. So new pod templates come last.
     """

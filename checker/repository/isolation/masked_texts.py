@@ -1,4 +1,4 @@
-"""The manifests that a trace contains, without the values of Secrets. Traces are shared, and uploaded in CI."""
+"""The manifests that a trace contains, without Secrets and credentials. Traces are shared, and uploaded in CI."""
 
 from __future__ import annotations
 
@@ -6,27 +6,48 @@ import json
 import re
 from collections.abc import Iterable, Mapping
 from functools import lru_cache
+from itertools import islice
+from pathlib import Path
 
+from clusterproof.models.kubernetes.api.masks import NUMBERED_MASK
+from clusterproof.models.kubernetes.manifests.credentials import with_masked_credentials, with_one_mask
+from clusterproof.models.kubernetes.manifests.dumps import without_logs
+from clusterproof.models.kubernetes.manifests.files import read_manifests
 from clusterproof.models.kubernetes.manifests.lists import flatten
 from clusterproof.models.kubernetes.manifests.resources import Resource
-from clusterproof.models.kubernetes.manifests.secret_values import SecretValues
+from clusterproof.models.kubernetes.manifests.secret_values import MASK, SecretValues
 from clusterproof.models.kubernetes.manifests.yaml_tree import parse_documents
 
-_SECRET = re.compile(r"\bSecret(List)?\b")
+_COMMENT = re.compile(r"(?<!\S)#(.*)")
 
 
-def masked_texts(texts: Mapping[str, str], known: Iterable[SecretValues]) -> dict[str, str]:
-    """The texts of a request. One that has nothing to mask stays as it is, with its lines."""
+def masked_texts(
+    texts: Mapping[str, str], known: Iterable[SecretValues], applied: Iterable[str] = ()
+) -> dict[str, str]:
+    """The texts of a request. One that has nothing to mask stays as it is, with its lines.
+
+    applied: the paths that are applied later. If there are masks, such a file joins the texts, because a password
+    in it would differ from its own mask, and start a rollout.
+    """
     values = frozenset(value for each in known for value in each.values)
-    return {name: _masked(text, values) if values or _SECRET.search(text) else text for name, text in texts.items()}
+    if any(map(NUMBERED_MASK.search, _masked((*texts.values(),), values))):
+        files = (name for name in applied if name not in texts and Path(name).is_file())
+        texts = {**texts, **{name: read_manifests(Path(name)) for name in files}}
+    return dict(zip(texts, _masked((*texts.values(),), values), strict=True))
 
 
 @lru_cache(maxsize=8)  # a run writes many traces
-def _masked(text: str, known: frozenset[str]) -> str:
-    resources = [Resource(node, "") for each in parse_documents(text, "") for node in flatten(each, "")]
+def _masked(texts: tuple[str, ...], known: frozenset[str]) -> list[str]:
+    """All texts share their masks, so that a later version of an object differs where it did before."""
+    texts = tuple(without_logs(each, "") for each in texts)
+    by_text = [[Resource(one, "") for each in parse_documents(text, "") for one in flatten(each, "")] for text in texts]
+    resources = [each for own in by_text for each in own]
     secrets = SecretValues({*known})
     secrets.keep_referenced_keys(each.node for each in resources)
     secrets.learn(resources)
-    objects = [each.value() for each in resources]
-    masked = [*map(secrets.masked_object, objects)]
-    return text if masked == objects else "".join(f"---\n{json.dumps(each, ensure_ascii=False)}\n" for each in masked)
+    masked, results = iter(with_masked_credentials([secrets.masked_object(each.value()) for each in resources])), []
+    for text, own in zip(texts, by_text, strict=True):
+        objects, comments = [*islice(masked, len(own))], _COMMENT.findall(text)
+        is_clean = objects == [each.value() for each in own] and with_one_mask(comments, MASK) == comments
+        results.append(text if is_clean else "".join(f"---\n{json.dumps(e, ensure_ascii=False)}\n" for e in objects))
+    return results

@@ -10,6 +10,7 @@ from types import MappingProxyType
 from attrs import Factory, evolve
 
 from clusterproof.data_classes import frozen
+from clusterproof.models.kubernetes.api.masks import may_be_equal
 from clusterproof.models.kubernetes.api.metadata import ObjectMeta, Source
 from clusterproof.models.kubernetes.api.quantity import parse_quantity
 from clusterproof.models.kubernetes.api.setters import FieldPath, Setters, setter_of
@@ -183,7 +184,7 @@ def is_part_of(written: object, stored: object) -> bool:
         return all(is_part_of(value, at(stored, name)) for name, value in written.items())
     if isinstance(written, list):
         return len(written) == len(items_of(stored)) and all(map(is_part_of, written, items_of(stored)))
-    return written is None or written == stored or (not written and stored is None)
+    return written is None or may_be_equal(written, stored) or (not written and stored is None)
 
 
 def canonical(value: object) -> str:

@@ -31,10 +31,10 @@ _NODE: Mapping[str, Parts] = {"spec": True, "status": {"images": False, OTHERS: 
 
 def parse_manifests(text: str, file: str, allowance: Allowance | None = None) -> tuple[Node, ...]:
     """The documents of a text, as `parse_documents` gives them, with only the parts of objects that are needed."""
-    return parse_documents(_without_logs(text, file), file, allowance, needed=_needed)
+    return parse_documents(without_logs(text, file), file, allowance, needed=_needed)
 
 
-def _without_logs(text: str, file: str) -> str:
+def without_logs(text: str, file: str) -> str:
     """Blank the logs that `kubectl cluster-info dump` prints between its lists. The other lines keep their numbers."""
 
     def blank(log: re.Match[str]) -> str:

@@ -13,6 +13,7 @@ from clusterproof.models.kubernetes.api.status import Identity
 from clusterproof.models.kubernetes.decisions.admission.object_gates import MOUNTABLE_SECRETS
 from clusterproof.models.kubernetes.manifests.admission_policies import BINDINGS, POLICIES, POLICY_PARTS
 from clusterproof.models.kubernetes.manifests.certificates import validity_of
+from clusterproof.models.kubernetes.manifests.credentials import LAST_APPLIED
 from clusterproof.models.kubernetes.manifests.inventory import SERVED_CERTIFICATE, VERSION
 from clusterproof.models.kubernetes.manifests.jobs import JOB_PARTS
 from clusterproof.models.kubernetes.manifests.operator_kinds.generation import annotations_read, fields_read
@@ -23,7 +24,6 @@ from clusterproof.models.kubernetes.manifests.stored import STATUS_ONLY, WORKLOA
 from clusterproof.models.kubernetes.manifests.withheld import without_unread_texts
 from clusterproof.models.kubernetes.manifests.yaml_tree import Parts
 
-LAST_APPLIED = "kubectl.kubernetes.io/last-applied-configuration"
 _CONDITIONS: Parts = dict.fromkeys(("lastHeartbeatTime", "lastTransitionTime", "reason", "status", "type"), True)
 STATUS_PARTS: Parts = {
     **dict.fromkeys(("allocatable", "capacity", "nodeInfo", "completionTime", "phase"), True),

@@ -14,6 +14,7 @@ from attrs import Factory, evolve
 from clusterproof.data_classes import define
 from clusterproof.models.kubernetes.api.omissions import Omission
 from clusterproof.models.kubernetes.api.yaml_nodes import Node, ScalarNode
+from clusterproof.models.kubernetes.manifests.credentials import LAST_APPLIED, with_one_mask
 from clusterproof.models.kubernetes.manifests.errors import ManifestError
 from clusterproof.models.kubernetes.manifests.kinds import READERS
 from clusterproof.models.kubernetes.manifests.names import DATA_KEY
@@ -38,7 +39,6 @@ _FREE_KEYS = {"annotations", "binaryData", *_DATA}
 """The maps whose keys users choose."""
 _IDENTITY = {"apiVersion", "key", "kind", "labels", "matchLabels", "name", "namespace"}
 _MODELLED = {kind for _, kind in READERS}
-_LAST_APPLIED = "kubectl.kubernetes.io/last-applied-configuration"
 _SETTING = re.compile(r"true|false|null|[\d.]{1,3}(m|s|[KMGT]i)", re.IGNORECASE)
 """The values that hide nothing, and that other fields need."""
 _PASSWORD_IN_URL = re.compile(r"(?<=://)(?!git@)[^/@\s]+@")
@@ -105,14 +105,18 @@ class SecretValues:
             text = text if start is None else text[:start] + MASK + text[end:]
         return text
 
-    def masked_fields(self, value: Any, key: str = "") -> Any:
-        """A part of an object for a report. Names and labels stay: a Secret often holds the name of its application."""
+    def masked_fields(self, value: Any) -> Any:
+        """A part of an object for a report, without the values and without other credentials."""
+        return with_one_mask(self._masked_fields(value), MASK)
+
+    def _masked_fields(self, value: Any, key: str = "") -> Any:
+        """Names and labels stay: a Secret often holds the name of its application."""
         if key in ("name", "namespace", "labels", "matchLabels"):
             return value
         if isinstance(value, Mapping):
-            return {name: self.masked_fields(each, name) for name, each in value.items()}
+            return {name: self._masked_fields(each, name) for name, each in value.items()}
         if isinstance(value, list | tuple):
-            return [self.masked_fields(each) for each in value]
+            return [self._masked_fields(each) for each in value]
         return self.masked(value) if isinstance(value, str) else value
 
     def masked_error(self, error: ManifestError) -> ManifestError:
@@ -176,7 +180,7 @@ class SecretValues:
             for key, each in cast("dict[str, Any]", value).items():
                 if key in _IDENTITY and parent not in _DATA:
                     masked[key] = each
-                elif key != _LAST_APPLIED:
+                elif key != LAST_APPLIED:
                     name = self._masked_key(key, parent) if is_free else key
                     masked[name] = self._masked_below(each, is_free=is_free or key in _FREE_TEXT, parent=key)
             return masked

@@ -10,6 +10,7 @@ import re
 from collections.abc import Mapping
 from typing import Any
 
+from clusterproof.models.kubernetes.manifests.credentials import CREDENTIAL_MARK, with_one_mask
 from clusterproof.models.kubernetes.manifests.endless_commands import is_server, waits_for_ever
 from clusterproof.models.kubernetes.manifests.hooks import is_hook
 from clusterproof.models.kubernetes.manifests.provisioners import parameters_read
@@ -17,7 +18,7 @@ from clusterproof.models.kubernetes.manifests.routes import GATEWAY_ROUTES
 from clusterproof.models.kubernetes.manifests.yaml_tree import Parts
 
 DIGITS = 4
-"""So few that countless texts have the same digest. It still confirms the guess of a weak password."""
+"""So few that countless texts have the same digest. It still confirms the guess of a short text."""
 
 _ANNOTATIONS_READ = (
     "alb.ingress.kubernetes.io/actions.",
@@ -65,6 +66,13 @@ def digest_of(text: str) -> str:
     return f"withheld-{hashlib.sha256(text.encode(errors='replace')).hexdigest()[:DIGITS]}"
 
 
+def is_digest_of(digest: object, text: object) -> bool:
+    """Whether a value stands for a withheld text, or is the same digest. Dumps of earlier releases have no marks."""
+    if not (isinstance(digest, str) and isinstance(text, str) and digest.startswith("withheld-")):
+        return False
+    return digest.removesuffix(CREDENTIAL_MARK) in (digest_of(text), text)
+
+
 def without_unread_texts(item: dict[str, Any]) -> dict[str, Any]:
     """A copy of an object with digests for the texts that nothing reads."""
     kind, annotations = item["kind"], item["metadata"].get("annotations", {})
@@ -78,7 +86,19 @@ def without_unread_texts(item: dict[str, Any]) -> dict[str, Any]:
         _withhold_commands(kept["spec"]["jobTemplate"])
     elif kind == "Job" and not is_hook(annotations):  # the command of a hook names the Secrets that it fills
         _withhold_commands(kept)
-    return kept
+    marked: dict[str, Any] = _marked(kept, item, with_one_mask(item, ""))
+    return marked
+
+
+def _marked(kept: Any, value: Any, masked: Any) -> Any:
+    """What is kept of a value, with a mark on the digests of those texts that have a credential."""
+    if value == masked:
+        return kept
+    if isinstance(kept, dict):
+        return {key: _marked(each, value[key], masked.get(key)) for key, each in kept.items()}
+    if isinstance(kept, list):
+        return [*map(_marked, kept, value, masked)]
+    return kept if kept == value else f"{kept}{CREDENTIAL_MARK}"
 
 
 def _without_free_text(value: Any, field: str = "") -> Any:

@@ -18,13 +18,14 @@ from clusterproof.checker.k8s.mistakes.changes.render_errors import RenderErrors
 from clusterproof.checker.k8s.mistakes.changes.version import Version
 from clusterproof.data_classes import frozen
 from clusterproof.models.kubernetes.api import Manifests
+from clusterproof.models.kubernetes.api.masks import may_be_equal
 from clusterproof.models.kubernetes.api.omissions import Omission, Reason
 from clusterproof.models.kubernetes.api.refs import Ref
 from clusterproof.models.kubernetes.api.written import WrittenObject, at, is_part_of, plain
 from clusterproof.models.kubernetes.manifests.resources import ref_to
 from clusterproof.models.kubernetes.manifests.secret_values import SecretValues
 from clusterproof.models.kubernetes.manifests.updates import RefusedUpdate, refused_updates
-from clusterproof.models.kubernetes.manifests.withheld import digest_of
+from clusterproof.models.kubernetes.manifests.withheld import is_digest_of
 from clusterproof.models.kubernetes.setup.workloads import replicas_of, workloads_of
 
 Path = tuple[str, ...]
@@ -265,8 +266,8 @@ def differing(old: Any, new: Any, path: tuple[Any, ...] = (), *, is_stored: bool
 
 
 def _is_withheld(old: object, new: object) -> bool:
-    """Whether one value is the digest that `--live` keeps of the other."""
-    return isinstance(old, str) and isinstance(new, str) and (old == digest_of(new) or new == digest_of(old))
+    """Whether one value is what `--live` or a saved dump keeps of the other."""
+    return is_digest_of(old, new) or is_digest_of(new, old) or may_be_equal(old, new)
 
 
 def with_objects(manifests: Manifests, other: Manifests, refs: Collection[Ref]) -> Manifests:

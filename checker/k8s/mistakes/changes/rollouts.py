@@ -5,7 +5,7 @@ from __future__ import annotations
 from collections.abc import Iterator
 
 from clusterproof.checker.k8s.cluster.facts.hooks import recreated_by
-from clusterproof.checker.k8s.mistakes.changes.comparison import Change, overlaps
+from clusterproof.checker.k8s.mistakes.changes.comparison import Change, differing, overlaps
 from clusterproof.checker.k8s.mistakes.changes.version import Version
 from clusterproof.models.kubernetes.api.refs import Ref
 from clusterproof.models.kubernetes.api.rest.decoding import DecodingError, decoded
@@ -31,7 +31,7 @@ def has_new_template(change: Change, ref: Ref) -> bool:
     if not change.changes(ref, *_TEMPLATE):
         return False
     old = _stored_template(change.old, ref)
-    return old is None or old != _stored_template(change.new, ref)
+    return old is None or bool([*differing(old, _stored_template(change.new, ref))])
 
 
 def _stored_template(version: Version, ref: Ref) -> Json:

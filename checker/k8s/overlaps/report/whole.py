@@ -90,7 +90,7 @@ def _last_rows(answers: Sequence[Answer], gaps: Sequence[Gap], how: Presentation
     elif how.command and any(each.event for each in findings(answers)):
         offer = "add --out DIR for the traces" if how.has_page else "add --out DIR or --html FILE for a picture"
         yield "next", [offer if how.verbose else f"{offer}, or -v for every step"]
-    yield "", [how.evidence.message, how.evidence.warning]
+    yield "", [how.evidence.message]
 
 
 def joined_reports(own: Report, other: Report) -> Report:

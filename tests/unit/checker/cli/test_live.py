@@ -13,6 +13,7 @@ from support.kubernetes.builder import (
     budget,
     cron_job,
     default_class,
+    env,
     ingress,
     job,
     read,
@@ -217,25 +218,66 @@ def test_an_inventory_of_another_version_is_refused(command, here: Path) -> None
 
 @pytest.mark.slow
 def test_only_the_owner_reads_dumps_and_traces(command, here: Path) -> None:
-    """Every file that holds a variable has mode 0600 and gets a line, also if it replaces a public one."""
-    deploy(here, workload(container={"env": [{"name": "PASSWORD", "value": "hunter2"}]}))
+    """No file has the password, and exactly those with its mask have mode 0600, also if they replace a public one."""
+    deploy(here, workload(container=env(PASSWORD="hunter2")))
     (here / "out").mkdir()
     (here / "out/dump.json").write_text(read_cluster("--live", "", with_nodes=True))
     common = "--live", "--cores=1", "--out=out"
 
-    said = command("drill", *common, "--event=worker-lost", "--save-dump=out/dump.json").err
+    command("drill", *common, "--event=worker-lost", "--save-dump=out/dump.json")
     only = "--property=replicas-converge", "--fault=crash-node=1", "--try-fixes=off"
-    said += command("check", *common, *only, "--json=out/check.json", "--html=out/check.html").err
+    command("check", *common, *only, "--json=out/check.json", "--html=out/check.html")
 
-    holding = [each for each in (here / "out").iterdir() if b"hunter2" in each.read_bytes()]
-    assert len(holding) >= 3
-    assert {(each.stat().st_mode & 0o777, each.name in said) for each in holding} == {(0o600, True)}
+    files = [*(here / "out").iterdir()]
+    masked = [each for each in files if b"masked-credential-1" in each.read_bytes()]
+    assert not any(b"hunter2" in each.read_bytes() for each in files)
+    assert 3 <= len(masked) < len(files)
+    assert masked == [each for each in files if each.stat().st_mode & 0o777 == 0o600]
 
 
 def with_header(value: str) -> dict:
     """Return a Deployment whose probe sends a header."""
     headers = [{"name": "Authorization", "value": value}]
     return workload(container={"readinessProbe": {"httpGet": {"port": 80, "httpHeaders": headers}}})
+
+
+def with_passwords(password: str = "hunter2", host: str = "db") -> dict:
+    """Return a Deployment with a password in a variable, an argument and the header of a probe."""
+    headers = [{"name": "Authorization", "value": password}]
+    probe = {"readinessProbe": {"httpGet": {"port": 80, "httpHeaders": headers}}}
+    settings = env(URL=f"redis://:{password}@{host}:6379") | {"args": ["--password", password]}
+    return workload(replicas=2, container=probe | settings)
+
+
+def save(here: Path, name: str, deployment: dict) -> str:
+    """Save the dump of a cluster with a Deployment, and return its text."""
+    deploy(here, deployment)
+    main(["drill", "--live", "--drain=n1", f"--save-dump={name}"])
+    return (here / name).read_text()
+
+
+@pytest.mark.slow
+def test_a_saved_dump_has_no_hash_of_a_password(here: Path) -> None:
+    """Two clusters that differ only in a password have the same objects in their dumps."""
+    one, other = (save(here, "dump.json", with_passwords(each)).splitlines()[1] for each in ("hunter2", "another"))
+
+    assert one == other
+    assert "redis://:masked-credential-" in one
+
+
+@pytest.mark.slow
+@pytest.mark.parametrize("new", ["new.yaml", "new.json"])
+@pytest.mark.parametrize("host", ["db", "other"])
+def test_a_mask_is_no_change(command, here: Path, new: str, host: str) -> None:
+    """That holds against manifests and against a dump with other numbers, but a new host beside the mask is one."""
+    save(here, "old.json", with_passwords())
+    dump = save(here, "new.json", with_passwords(host=host))
+    (here / "new.json").write_text(dump.replace("masked-credential-", "masked-credential-1"))
+    (here / "new.yaml").write_text(as_text(with_passwords(host=host)))
+
+    ran = command("drill", f"-f={new}", "--from=old.json", "--event=change", "--cores=1")
+
+    assert (ran.code, "differs from" in ran.out) == (0, host == "db"), ran.out
 
 
 def test_texts_that_nothing_reads_are_withheld() -> None:
