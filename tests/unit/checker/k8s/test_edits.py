@@ -49,7 +49,7 @@ def test_a_new_object_is_whole() -> None:
 @pytest.mark.parametrize(("secret", "has_patch"), [("opensesame", False), ("another", True)])
 def test_no_edit_shows_a_secret(secret: str, *, has_patch: bool) -> None:
     """A patch that would copy the value of a Secret is left out."""
-    containers = [{"name": "web", **probe("readiness", "ping", "--password=opensesame")}]
+    containers = [{"name": "web", **probe("readiness", "ping", "opensesame")}]
     fix = fix_of(workload(), {"spec": {"template": {"spec": {"containers": containers}}}})
 
     (edit,) = edits_json([fix], read(workload()).written, [secret])
