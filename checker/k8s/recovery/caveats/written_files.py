@@ -106,7 +106,7 @@ def _of_two_pods(whole: WholeCluster, inputs: Inputs, workload: Workload, folder
     if not places or ((target := whole.targets(name)) and target.twice.answer is Twice.YES):
         return None
     remedy = "A plain canary with maxSurge: 0" if isinstance(workload, api.Rollout) else "The strategy Recreate"
-    advice = f"A lock would hang the rollout. {remedy} stops the old pod first, but each rollout is then an outage."
+    advice = f"A lock may hang the rollout. {remedy} stops the old pod first, but each rollout is then an outage."
     return Limit(LimitKind.SAME_FILES, name, series(places), advice=advice, annotation_advice=_DECLARE)
 
 

@@ -37,13 +37,14 @@ class Declaration:
 
 
 def declarations(
-    workloads: Mapping[str, WrittenObject], request: Request, *, is_partial: bool
+    workloads: Mapping[str, WrittenObject], holders: Mapping[str, WrittenObject], request: Request, *, is_partial: bool
 ) -> Iterator[Declaration]:
     """The declarations in annotations, then those in the check file. Raises UsageError.
 
+    holders: for the workloads whose pod template is in another object, that object.
     is_partial: whether some workloads were not read, so that the check file may name others.
     """
-    for name, workload in workloads.items():
+    for name, workload in (*workloads.items(), *holders.items()):
         yield from _from_annotations(name, workload)
     for each in request.needs:
         if each.workload in workloads or not is_partial or objects_called(each.workload, workloads):
