@@ -1,7 +1,7 @@
 """Tells processes that wait for each other from a system that has come to rest.
 
-By default, a state without a step is a deadlock only if some processes wait in a circle. To see whom a process holds
-up, it runs on alone as if each of its `require`s held. docs/adr/language.md has the reasons for each condition.
+By default, only the former are a deadlock. To see whom a process holds up, a trial forces it to go on, as if its
+`require`s held. docs/adr/language.md has the reasons for each condition.
 """
 
 from __future__ import annotations
@@ -19,8 +19,8 @@ from clusterproof.runtime.instances import Instance
 if TYPE_CHECKING:
     from clusterproof.runtime.compiled import Compiled
 
-MAX_STATES = 50
-"""How far a process runs on alone."""
+MAX_STATES = 100
+"""How far a trial goes."""
 
 MAX_FORCED_RUNS = 100
 """How many numbers of a wide range each of its steps tries."""
@@ -38,6 +38,12 @@ class CircularWaits:
     def _trials(self) -> Compiled:
         return self.copy()
 
+    @cached_property
+    def _dead_start(self) -> str | None:
+        """The only initial row of a system without faults. If no step leaves it, nobody can be waiting for work."""
+        first, *others = self.compiled.initial_rows()
+        return None if others or any(each.fault for each in self.compiled.instances) else first
+
     def are_in(self, row: str) -> bool:
         """Whether some processes wait for each other, and one of them is in the middle of its work."""
         if self._has_had_a_fault(row):
@@ -46,17 +52,16 @@ class CircularWaits:
         if len(waiting) < 2:
             return False
         state = self.compiled.schema.state(row)
-        busy = {each.lane for each in waiting if not _process_of(each).is_idle(state, *each.arguments)}
+        idle = (each for each in waiting if _process_of(each).is_idle(state, *each.arguments))
+        busy = {each.lane for each in waiting} - {each.lane for each in idle if row != self._dead_start}
         if not busy:
             return False
-        lanes = {each.lane for each in _process_steps(self.compiled)}
         (start,) = self._trials.rows_of([state])
         steps = [self._trials.instances[each.number] for each in waiting]
-        found = {each.lane: self._held_up_by(each, steps, start) for each in steps}
-        # A process that spins, or waits for a message, cannot run on. If nothing else explains the wait, the others do.
-        others = busy if len(waiting) == len(lanes) and not self._may_lack_steps(row) else set()
-        held_up = {lane: others - {lane} if known is None and lane in busy else known for lane, known in found.items()}
-        return any(_is_in_a_circle(lane, held_up) for lane in busy)
+        held_up = {each.lane: self._held_up_by(each, steps, start) for each in steps}
+        if any(_is_in_a_circle(lane, held_up) for lane in busy):
+            return True
+        return self._has_no_other_cause(row, busy) and not all(self._is_at_a_bound(each, start) for each in steps)
 
     def _has_had_a_fault(self, row: str) -> bool:
         """Whether a fault has used some of its budget. Whoever waits may then wait for what that fault has lost."""
@@ -64,39 +69,48 @@ class CircularWaits:
         budgets = (schema.budget_slots.get(str(each)) for each in self.compiled.system.budgets if each.fault)
         return any(schema.value_at(row, slot) != whole for slot, whole in filter(None, budgets))
 
-    def _may_lack_steps(self, row: str) -> bool:
-        """Whether an action has used its whole budget, or a fault may have happened without a count."""
+    def _has_no_other_cause(self, row: str, busy: set[str]) -> bool:
+        """Whether these processes are all who act, no budget is spent, and no fault has happened without a count."""
         schema, budgets = self.compiled.schema, self.compiled.system.budgets
-        is_spent = any(whole and schema.value_at(row, slot) == 0 for slot, whole in schema.budget_slots.values())
-        return is_spent or any(action.fault and budget is unbounded for action, budget in budgets.items())
+        return (
+            all(each.lane in busy for each in self.compiled.instances if not each.fault and not each.is_expiry)
+            and all(schema.value_at(row, slot) != 0 for slot, _ in schema.budget_slots.values())
+            and not any(action.fault and budget is unbounded for action, budget in budgets.items())
+        )
 
     def _is_paused(self, step: Instance, row: str) -> bool:
         assert step.action is not None
         return not self.compiled.evaluator.gate(step.action, step.arguments, row)[0]
 
-    def _held_up_by(self, step: Instance, waiting: Sequence[Instance], start: str) -> set[str] | None:
-        """The processes that can go on once this one does; None if it cannot be made to go on."""
-        own = [each for each in _process_steps(self._trials) if each.lane == step.lane]
-        rows = [start]
-        for row in rows:
-            found = (after for each in own for after in self._rows_after(each, row, is_forced=True))
-            rows += [each for each in dict.fromkeys(found) if each not in rows][: MAX_STATES - len(rows)]
-        if len(rows) == 1:
-            return None
-        others = (each for each in waiting if each is not step)
-        return {each.lane for each in others if any(self._rows_after(each, row, is_forced=False) for row in rows)}
+    def _held_up_by(self, step: Instance, waiting: Sequence[Instance], start: str) -> set[str]:
+        """The other processes that can go on once this one does."""
+        rows = self._reached([start], step.lane, is_forced=True)
+        return {each.lane for each in waiting if each is not step and any(self._after(each, row) for row in rows)}
 
-    def _rows_after(self, instance: Instance, row: str, *, is_forced: bool) -> list[str]:
+    def _is_at_a_bound(self, step: Instance, start: str) -> bool:
+        """Whether a process, after one forced step and any ordinary ones, neither ends nor passes that step again."""
+        rows = self._reached(self._after(step, start, is_forced=True))
+        has_ended = (all(each.lane != step.lane for each in next_steps(self._trials, row)) for row in rows)
+        return bool(rows) and not any(has_ended) and not any(self._after(step, row) for row in rows)
+
+    def _reached(self, rows: list[str], lane: str = "", *, is_forced: bool = False) -> list[str]:
+        """These rows, and the first ones that follow by the steps of one process, or of all."""
+        rows = [*rows]
+        for row in rows:
+            steps = (each for each in next_steps(self._trials, row) if lane in ("", each.lane))
+            found = dict.fromkeys(after for each in steps for after in self._after(each, row, is_forced=is_forced))
+            rows += [each for each in found if each not in rows][: max(MAX_STATES - len(rows), 0)]
+        return rows
+
+    def _after(self, step: Instance, row: str, *, is_forced: bool = False) -> list[str]:
+        """The other rows to which a step leads. Only a next step may be forced, because it requires its label."""
         trials = self._trials
-        process = _process_of(instance)
-        if process.at(trials.schema.state(row), *instance.arguments) != instance.name:
-            return []
         trials.evaluator.recorder.ignores_require = is_forced
         try:
-            steps = [trials.step(row, instance, each) for each in trials.evaluate(row, instance).outcomes]
+            found = [trials.step(row, step, each) for each in trials.evaluate(row, step).outcomes]
         except (SpecError, UserCodeError):  # the code relies on what it has required
             return []
-        return [each.row for each in steps if each is not None and each.row != row]
+        return [each.row for each in found if each is not None and each.row != row]
 
 
 def _process_steps(compiled: Compiled) -> Iterator[Instance]:
@@ -118,8 +132,8 @@ def _process_of(step: Instance) -> Process[Any, *tuple[Any, ...]]:
     return step.action.component
 
 
-def _is_in_a_circle(lane: str, held_up: Mapping[str, set[str] | None]) -> bool:
-    reached = [*(held_up[lane] or ())]
+def _is_in_a_circle(lane: str, held_up: Mapping[str, set[str]]) -> bool:
+    reached = [*held_up[lane]]
     for other in reached:
-        reached += [each for each in held_up[other] or () if each not in reached]
+        reached += [each for each in held_up[other] if each not in reached]
     return lane in reached

@@ -140,6 +140,89 @@ def greetings(*, is_ordered: bool, losses=0):
     return system_of(peer, network, budgets={network.lose: losses})
 
 
+def upgrades(*, is_ordered: bool):
+    """Two readers each wait to be the only one. With an order, only one of them reads at a time."""
+
+    @process(ids=[0, 1])
+    async def transaction(s: Shared, me: int) -> None:
+        await label("read")
+        require(not (is_ordered and s.taken))
+        s.taken |= {me}
+        await label("upgrade")
+        require(s.taken == {me})
+        s.taken = frozenset()
+
+    return system_of(transaction)
+
+
+def sleepers(*, is_ordered: bool):
+    """A producer and a consumer wake each other. Unless each tests again as it falls asleep, a wake-up can be lost."""
+
+    @process(ids=[0, 1])
+    async def sleeper(s: Shared, me: int) -> None:
+        while True:
+            await label("test")
+            if s.count == me:
+                s.count, s.free[1 - me] = 1 - me, True
+                continue
+            await label("sleep")
+            s.free[me] = is_ordered and s.count == me
+            await label("wake")
+            require(s.free[me])
+
+    return system_of(sleeper)
+
+
+def listeners(*, is_ordered: bool):
+    """Without a first message, both peers wait at their first label, and nothing ever happens."""
+    network = Network("sent")
+
+    @process(ids=PEERS)
+    async def peer(s: Shared, me: Node) -> None:
+        await label("listen")
+        if not (is_ordered and me == 0):
+            network.receive(s, me, Ping)
+        network.send(s, Ping(sender=me, to=Node(1 - me)))
+
+    return system_of(peer, network)
+
+
+def idle_master():
+    """Both workers have asked for a job, and the master has none left."""
+    network = Network("sent")
+
+    @process
+    async def master(s: Shared) -> None:
+        while True:
+            await label("serve")
+            network.receive(s, Node(2), Ping)
+
+    @process(ids=PEERS)
+    async def worker(s: Shared, me: Node) -> None:
+        await label("ask")
+        network.send(s, Ping(sender=me, to=Node(2)))
+        await label("wait")
+        network.receive(s, me, Ping)
+
+    return system_of(master, worker, network)
+
+
+def bound_inside_a_lock():
+    """One thread stops at the bound while it holds the lock for which the other one waits."""
+
+    @process(ids=[0, 1])
+    async def thread(s: Shared, me: int) -> None:
+        while True:
+            await label("think")
+            s.taken |= {me}
+            await acquire(s, 0)
+            await label("count")
+            require(s.count < 2)
+            s.count, s.free[0] = s.count + 1, True
+
+    return system_of(thread)
+
+
 def losers():
     """Those who lose an election wait forever, but not for each other."""
 
@@ -208,7 +291,9 @@ def verdicts(result):
 
 
 @pytest.mark.parametrize("engine", ["reference", pytest.param("learned", marks=pytest.mark.slow)])
-@pytest.mark.parametrize("threads", [philosophers, locks_in_one_field, spin_locks, greetings])
+@pytest.mark.parametrize(
+    "threads", [philosophers, locks_in_one_field, spin_locks, greetings, upgrades, sleepers, listeners]
+)
 def test_a_circle_is_refuted_and_an_order_is_proved(threads, engine):
     """The mended system has no verdict on deadlocks, because the default rule proves less than that name says."""
     flawed = check_system(threads(is_ordered=False), engine=engine)
@@ -223,6 +308,8 @@ def test_a_circle_is_refuted_and_an_order_is_proved(threads, engine):
         losers(),
         passive_nodes(),
         bounded_counters(),
+        bound_inside_a_lock(),
+        idle_master(),
         spent_server(),
         greetings(is_ordered=True, losses=1),
         greetings(is_ordered=True, losses=unbounded),
