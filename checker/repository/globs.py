@@ -48,13 +48,15 @@ def matches_as_text(path: str, pattern: str) -> bool:
     return any(fnmatchcase(path, each) for each in alternatives(pattern))
 
 
-def is_ignored(path: PurePath, rules: Sequence[str], *, is_folder: bool) -> bool:
-    """Whether the lines of a file like .gitignore exclude a relative path. The last line that matches decides."""
-    for rule in reversed([each.strip() for each in rules if each.strip() and not each.startswith("#")]):
-        pattern = rule.removeprefix("!").rstrip("/")
+def is_ignored(file: PurePath, rules: Sequence[tuple[PurePath, str]]) -> bool:
+    """Whether rules like those of .gitignore exclude a file. The last rule that matches decides.
+
+    rules: each with the folder that it is written for, which is above the file.
+    """
+    for folder, rule in reversed(rules):
+        pattern, parts = rule.removeprefix("!").rstrip("/"), file.relative_to(folder).parts
         pattern = pattern.lstrip("/") if "/" in pattern else f"**/{pattern}"
-        longest = len(path.parts) - (rule.endswith("/") and not is_folder)
-        if any(_matches(path.parts[:length], pattern) for length in range(1, longest + 1)):
+        if any(_matches(parts[:length], pattern) for length in range(1, len(parts) + 1 - rule.endswith("/"))):
             return not rule.startswith("!")
     return False
 

@@ -55,6 +55,20 @@ def kustomization_in(folder: Path) -> Path | None:
     return next((folder / name for name in NAMES if (folder / name).is_file()), None)
 
 
+def scanned(folder: Path, is_left_out: Callable[[Path], bool]) -> Iterator[Path]:
+    """The YAML files and the folders with a kustomization that Flux lists for a folder without one.
+
+    Source: fluxcd/pkg, kustomize/kustomize_generator.go (scanManifests)
+    """
+    for path in sorted(folder.iterdir()):
+        if path.is_dir():
+            if not (path.is_symlink() or is_left_out(path)):
+                file = kustomization_in(path)
+                yield from [path] if file and not is_left_out(file) else scanned(path, is_left_out)
+        elif path.suffix in (".yaml", ".yml") and path.is_file() and not is_left_out(path):
+            yield path
+
+
 @define(eq=False)
 class Kustomization:
     """A kustomization with everything that it references."""
@@ -171,23 +185,12 @@ class Kustomizations:
                 kustomization.below[text] = self.of(file)
 
     def listing(self, folder: Path) -> list[str]:
-        """The resources of the kustomization that Flux writes for a folder without one.
-
-        Source: https://fluxcd.io/flux/components/kustomize/kustomizations/#generating-a-kustomizationyaml-file
-        """
-        found: list[str] = []
-        for path in sorted(folder.iterdir()):
-            if path.name.startswith(".") or (path.is_symlink() and path.is_dir()):
-                continue
-            if path.is_dir():
-                below = [path.name] if kustomization_in(path) else [f"{path.name}/{x}" for x in self.listing(path)]
-                found += below
-            elif path.suffix != ".json" and self.is_manifest(path):
-                found.append(path.name)
-        return found
+        """The manifests and the folders with a kustomization below a folder, without the hidden ones."""
+        found = scanned(folder, lambda path: path.name.startswith("."))
+        return [each.relative_to(folder).as_posix() for each in found if each.is_dir() or self.is_manifest(each)]
 
     def is_manifest(self, file: Path) -> bool:
-        """Whether Flux and Argo CD take a file of a plain folder."""
+        """Whether a file of a plain folder has an object of Kubernetes."""
         if file.suffix not in SUFFIXES or not file.is_file():
             return False
         try:

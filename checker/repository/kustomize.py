@@ -34,6 +34,7 @@ from clusterproof.checker.repository.kustomizations import (
     with_paths,
 )
 from clusterproof.checker.repository.kustomize_origins import Origins
+from clusterproof.checker.repository.kustomize_yaml import Difference, differences
 from clusterproof.checker.repository.memo import digest_of_files
 from clusterproof.checker.repository.units import BASE, CHART, NotRenderedError, Rendered, Unit
 from clusterproof.checker.repository.workspace import Workspace
@@ -51,6 +52,7 @@ _WITHOUT_EFFECT = {*_LISTING, *_GENERATORS, "commonAnnotations", "generatorOptio
 """The fields that hardly matter to the model, which assumes that a missing ConfigMap or Secret exists."""
 _MALFORMED = re.compile(r"already registered id|missing (kind|metadata)|invalid Kustomization|MalformedYAML")
 """The errors of kustomize that no missing base can cause."""
+_REFUSED_KEY = re.compile(r"already defined at line|duplicate merge key|unsupported type: map")
 _NO_FOLDER = re.compile(r"': (?:must build at directory|got file ).*")
 """After a file has failed, kustomize tries it as a folder, and ends its message with that."""
 _MOVED = ".clusterproof"
@@ -69,7 +71,7 @@ def render_kustomization(workspace: Workspace, top: Kustomization, into: Rendere
         if each.broken is not None:
             raise each.broken
     into.folders |= {each.folder for each in tree} | {file.parent for each in tree for file in each.manifests}
-    if not always and _only(tree, _LISTING) and not _may_be_refused(workspace, tree, into.unit):
+    if not always and _only(tree, _LISTING) and not _needs_kustomize(workspace, tree, into.unit):
         return _read_without_kustomize(workspace, tree, into)
     try:
         command = workspace.command(*KUSTOMIZE)
@@ -102,8 +104,11 @@ def _only(tree: list[Kustomization], fields: set[str]) -> bool:
     return True
 
 
-def _may_be_refused(workspace: Workspace, tree: list[Kustomization], unit: Unit) -> bool:
-    """Whether kustomize has to be asked about mere lists of files: it refuses what is repeated, nameless or empty."""
+def _needs_kustomize(workspace: Workspace, tree: list[Kustomization], unit: Unit) -> bool:
+    """Whether kustomize has to be asked about mere lists of files.
+
+    It refuses what is repeated, nameless or empty, and it reads some YAML and some annotations differently.
+    """
     if unit.applied_by == "argocd" and not kustomization_in(tree[0].folder):  # it reads a plain folder itself
         return False
     if any(not each.written.keys() or each.written.text("resources") for each in tree):
@@ -116,7 +121,20 @@ def _may_be_refused(workspace: Workspace, tree: list[Kustomization], unit: Unit)
     folders = [
         item for each in tree for key in INCLUDES for item in each.written.items(key) if item.text() in each.below
     ]
-    return len(names) < len(objects) or len(folders) >= len(tree)
+    if len(names) < len(objects) or len(folders) >= len(tree) or any(map(_has_changed_annotations, objects)):
+        return True
+    return any(_differences_in(workspace, file) for each in tree for file in each.manifests)
+
+
+def _has_changed_annotations(resource: Resource) -> bool:
+    """kustomize turns each annotation of an object into text, and drops an object that is marked as local."""
+    annotations = resource.part("metadata", "annotations")
+    return any(key == _LOCAL_CONFIG or not isinstance(annotations.value(key), str) for key in annotations.keys())  # noqa: SIM118
+
+
+def _differences_in(workspace: Workspace, file: Path) -> list[Difference]:
+    text = workspace.text(file)
+    return workspace.settings.memo.once(("differences", text), lambda: differences(text))
 
 
 def _read_without_kustomize(workspace: Workspace, tree: list[Kustomization], into: Rendered) -> None:
@@ -196,6 +214,9 @@ class _Build:
         """Why kustomize has failed. Raises ManifestError for a mistake whose line is known."""
         for file in (file for each in tree for file in each.manifests):
             self.workspace.resources(file)
+            for each in _differences_in(self.workspace, file) if _REFUSED_KEY.search(message) else ():
+                if each.refusal:  # kustomize does not name the file
+                    raise ManifestError(self.workspace.shown(file), each.line, each.word, each.refusal)
         if taken_out and not _MALFORMED.search(message):  # most likely a patch misses its object
             return NotRenderedError(taken_out[0].reason, taken_out[0].detail)
         is_download = self.workspace.settings.fetch and any(url in message for each in tree for url in each.remote)

@@ -13,10 +13,10 @@ from itertools import takewhile
 from pathlib import Path, PurePosixPath
 from typing import Any
 
+from clusterproof.checker.repository.gitops.flux_folders import PlainFolder
 from clusterproof.checker.repository.gitops.git_sources import checkout, folder_in
 from clusterproof.checker.repository.gitops.overlays import components_in, overlay
 from clusterproof.checker.repository.gitops.variables import Variables
-from clusterproof.checker.repository.globs import is_ignored
 from clusterproof.checker.repository.helm.helm import Release, render_release
 from clusterproof.checker.repository.helm.helm_values import (
     Key,
@@ -98,7 +98,7 @@ class Flux:
             raise NotRenderedError(Reason.FAILED, f"{deployer.text('spec', 'path')} is no folder")
         spec = deployer.part("spec")
         edits = {name: spec.part(own) for name, own in _EDITS.items()} | {"components": components_in(folder, spec)}
-        top = overlay(self.kustomizations, folder, edits, lambda: self._listing(deployer, folder))
+        top = overlay(self.kustomizations, folder, edits, lambda: self._listing(deployer, folder, into))
         render_kustomization(self.kustomizations.workspace, top, into)
         variables = self._variables(deployer, into)
         if variables.values or not variables.complete or spec.text("postBuild", "substituteStrategy") == "Always":
@@ -142,19 +142,12 @@ class Flux:
         references = (spec.part("sourceRef"), spec.part("chartRef"), self._chart_spec(deployer).part("sourceRef"))
         return [found for each in references if (found := self._referred(deployer, each)) is not None]
 
-    def _listing(self, deployer: Resource, folder: Path) -> list[str]:
-        """The resources of a folder without a kustomization, except those that its source leaves out.
-
-        Source: https://fluxcd.io/flux/components/source/gitrepositories/#excluding-files
-        """
-        workspace, names = self.kustomizations.workspace, self.kustomizations.listing(folder)
-        if workspace.is_downloaded(folder) or deployer.text("spec", "sourceRef", "kind") == _ARTIFACT:
-            return names
-        root = self._root(deployer, deployer.part("spec", "sourceRef"), deployer.text("spec", "path"))
-        of_source = "\n".join(each.text("spec", "ignore") for each in self.sources(deployer))
-        rules = (workspace.text_or_nothing(root / ".sourceignore") + "\n" + of_source).splitlines()
-        inner = folder.relative_to(root) if folder.is_relative_to(root) else Path()
-        return [each for each in names if not is_ignored(inner / each, rules, is_folder=(folder / each).is_dir())]
+    def _listing(self, deployer: Resource, folder: Path, into: Rendered) -> list[str]:
+        """The resources of a folder without a kustomization."""
+        reference = deployer.part("spec", "sourceRef")
+        root = folder if reference.kind == _ARTIFACT else self._root(deployer, reference, deployer.text("spec", "path"))
+        root, source = root if folder.is_relative_to(root) else folder, self._referred(deployer, reference)
+        return PlainFolder(kustomizations=self.kustomizations, folder=folder, root=root, source=source).resources(into)
 
     def _values_from(self, deployer: Resource, into: Rendered) -> Iterator[tuple[Resource, Resource]]:
         """Each entry of `valuesFrom` with the text that it names. into: gets a warning about those that lack one."""

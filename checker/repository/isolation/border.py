@@ -47,12 +47,12 @@ def refuse_links_out(typed: Path) -> None:
     for link in filter(os.path.islink, (*reversed(typed.absolute().parents), typed.absolute())):
         folder = _without_links(link.parent)
         root = repository_of(folder)
-        if root is not None and not Border(root).holds(link) and not _is_ignored(folder, link.name):
+        if root is not None and not Border(root).holds(link) and not git_ignores(folder, link.name):
             message = "passes a link to a place outside of the repository; name that place itself"
             raise OutsideError(str(typed), 1, "file", message)
 
 
-def _is_ignored(folder: Path, name: str) -> bool:
+def git_ignores(folder: Path, name: str) -> bool:
     """Whether git ignores a file. It never ignores a committed one."""
     with suppress(OSError):
         words = ["git", "-c", "core.fsmonitor=", "check-ignore", "--quiet", "--", f"./{name}"]
