@@ -12,7 +12,7 @@ _listeners: list[Listener] = []
 
 
 def stage(text: str, *, is_long: bool = False) -> None:
-    """Announce the stage that begins now, from any thread.
+    """Announce the stage that begins now, from any thread. An empty text leaves the terminal to another program.
 
     is_long: the input is so large that a log gets the line at once, too.
     """

@@ -41,7 +41,9 @@ case "$*" in
   *"context guest"*"pods -A"*) echo "Error from server (Forbidden)" >&2; exit 1 ;;
   *"context guest"*budgets*-A*|*"context guest"*nodepools*) echo "Error from server (Forbidden)" >&2; exit 1 ;;
   *"context strange"*) echo "Please log in" ;;
-  *"--raw /apis"*) echo '{"groups": [{"name": "karpenter.sh", "preferredVersion": {"version": "v1"}}]}' ;;
+  *"context expired"*) echo "error: You must be logged in" >&2; exit 1 ;;
+  *"context plugin"*api-versions) echo "Enter the code ABC to sign in" >&2; echo v1 ;;
+  *api-versions) printf '%s\\n' argoproj.io/v1alpha1 argoproj.io/v1beta1 karpenter.sh/v1 v1 ;;
   *budgets*-A*) cat budgets ;;
   *nodepools*) cat nodepools ;;
   *"get pods -A"*) cat pods ;;
@@ -68,20 +70,32 @@ def kubectl(here: Path, monkeypatch: pytest.MonkeyPatch) -> None:
 
 
 def test_a_cluster_is_only_read(here: Path) -> None:
-    """Every call is a `kubectl get` in the chosen context, and of Secrets it prints only certificates."""
+    """After the first, every call is a `kubectl get` in the context, and of Secrets it prints only certificates."""
     cluster = read_cluster("--live --context test", "", with_nodes=True)
 
-    calls = (here / "calls").read_text().splitlines()
-    assert all(call.startswith("--context test get ") for call in calls)
+    first, *calls = (here / "calls").read_text().splitlines()
+    assert first == "--context test api-versions"
+    assert all(call.startswith("--context test get ") and "--raw" not in call for call in calls)
+    assert "--context test get Rollout.argoproj.io -A -o json" in calls
     assert not any("--request-timeout" in call for call in calls)  # it switches off the in-cluster configuration
     assert [CERTIFICATES in call for call in calls if "secret" in call.lower()] == [True]
     assert '"data": {"LEVEL": ""}, "binaryData": {"logo.png": ""}' in cluster
 
 
-def test_a_cluster_that_does_not_answer_is_an_error() -> None:
-    """The first call decides that."""
-    with pytest.raises(UsageError, match="prints no JSON"):
-        read_cluster("--live --context strange", "", with_nodes=False)
+@pytest.mark.parametrize(("context", "said"), [("strange", ""), ("expired", "error: You must be logged in\n")])
+def test_a_cluster_that_does_not_answer_is_an_error(capfd, context: str, said: str) -> None:
+    """The first call decides that, and the user sees the reason of kubectl."""
+    with pytest.raises(UsageError, match="gets no answer"):
+        read_cluster(f"--live --context {context}", "", with_nodes=False)
+
+    assert capfd.readouterr().err == said
+
+
+def test_the_prompt_of_a_login_is_shown(capfd) -> None:
+    """A plugin prints it during the first call."""
+    read_cluster("--live --context plugin", "", with_nodes=False)
+
+    assert capfd.readouterr().err == "Enter the code ABC to sign in\n"
 
 
 def test_a_kind_that_cannot_be_listed_is_an_omission() -> None:
