@@ -146,7 +146,7 @@ def _waits_for_the_loss(c: Cluster, p: PodId, missing: Collection[NodeId], among
     """
     pod = c.pods[p]
     if pod.deleting:
-        return admission.refuses_deletion(c, p)
+        return bool(admission.refusing_deletion(c, p))
     if any(c.claims[each].attached in missing for each in c.scope.claims_of(p, pod.owner)):
         return True
     if pod.node is None:

@@ -4,6 +4,7 @@ import pytest
 from support.harness.commands import run_command
 from support.kubernetes import builder
 from support.kubernetes.checked_dumps import checked, verdicts_of
+from support.kubernetes.dumps import drill
 from support.kubernetes.tight_clusters import in_pool, operated, priority_class, running, worker, workers
 
 from clusterproof.checker.interrupts import dropped_when
@@ -41,6 +42,18 @@ def test_each_node_gets_its_answer(tmp_path, monkeypatch, size, fit, left, code)
     assert found.code == code
     assert [(each["fit"], each["left"]["cpu"]) for each in losses(found).values()] == [(fit.value, left)] * 2
     assert found.err.startswith("clusterproof: ")
+
+
+@pytest.mark.parametrize(
+    ("size", "said"), [(1000, ["Without n3 there is no capacity for 1 pod of large (Insufficient cpu)."]), (1200, [])]
+)
+def test_the_drill_warns_by_the_same_count(tmp_path, size, said):
+    """A new packing would put both small pods on one node, and so would miss that the large one is stranded."""
+    pods = [*running("a", 400, "n1"), *running("b", 400, "n2"), *running("large", 700, "n3")]
+    objects = [*workers(size, size, size), *pods]
+
+    assert drill(tmp_path, objects, LOST).said("no-capacity") == said
+    assert losses(checked(tmp_path, objects, LOST))["n3"]["without_room"] == ["Deployment/large"] * len(said)
 
 
 def test_one_shortage_has_one_trace(tmp_path):

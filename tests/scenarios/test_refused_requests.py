@@ -81,6 +81,50 @@ def test_a_lost_webhook_may_keep_pods_on_its_node(name: str) -> None:
     assert codes_of(ran) == ({KEPT} if refuted else set())
 
 
+ROLE = "node-role.kubernetes.io/control-plane"
+ON_CONTROL_PLANE = app("gate", pod={"nodeSelector": {ROLE: ""}})
+
+
+def on_either(*keys: str) -> str:
+    """Return the workload gate, which needs a node with one of some labels."""
+    terms = [{"matchExpressions": [{"key": each, "operator": "Exists"}]} for each in keys]
+    required = {"requiredDuringSchedulingIgnoredDuringExecution": {"nodeSelectorTerms": terms}}
+    return app("gate", pod={"affinity": {"nodeAffinity": required}})
+
+
+@pytest.mark.parametrize("hook", [DELETIONS, TAINTS], ids=["deletions", "taints"])
+def test_a_webhook_on_the_control_plane_keeps_no_pod(hook: Object) -> None:
+    """Assumed workers only stand in for its nodes, so a check has a caveat, and a drill has no such error."""
+    checked = run_on("check --event=worker-lost --workers=2 --try-fixes=off", ON_CONTROL_PLANE, workload(), hook)
+    drilled = run_on("drill --event=worker-lost --workers=2", ON_CONTROL_PLANE, app(), hook)
+
+    assert (checked.code, checked.cell()["shown"], KEPT in drilled.out) == (0, "PROVED, but", False)
+    assert all("because its pods require a control-plane node" in each.said for each in (checked, drilled))
+
+
+@pytest.mark.parametrize(("keys", "codes"), [([ROLE], set()), ([ROLE, "pool"], {KEPT}), (["pool"], {KEPT})])
+def test_a_webhook_that_may_be_on_a_worker_still_keeps_pods(keys: list[str], codes: set[str]) -> None:
+    """Real workers may have any other label."""
+    ran = run_on("check --event=worker-lost --workers=2 --try-fixes=off", on_either(*keys), workload(), TAINTS)
+
+    assert codes_of(ran) == codes
+
+
+def test_a_webhook_on_the_control_plane_still_blocks_its_own_rollout() -> None:
+    """That does not depend on its node."""
+    gate = app("gate", pod={"nodeSelector": {ROLE: ""}}, strategy={"type": "Recreate"})
+
+    assert codes_of(run_on("check --event=rollout --try-fixes=off", gate, gate_on("pods", "CREATE"))) == {"pod-refused"}
+
+
+def test_a_service_in_another_namespace_is_not_called_missing() -> None:
+    """With `-n`, the caveat says that it was left out."""
+    objects = app(namespace="shop"), gate_on("pods", "CREATE", **ONLY_WEB)
+
+    assert "is outside the namespace shop" in run_on("check --event=rollout -n shop", app("gate"), *objects).said
+    assert "no manifest defines its Service" in run_on("check --event=rollout", *objects).said
+
+
 @pytest.mark.parametrize(
     ("resource", "label", "shown"),
     [

@@ -72,6 +72,8 @@ class Webhook:
     object_selector: LabelSelector = Factory(LabelSelector)
     conditional: bool = False
     """Whether it has matchConditions."""
+    outlives_workers: bool = False
+    """Whether its pods are on workers only because the nodes are assumed. It then keeps no pod on a lost worker."""
 
 
 @frozen(kw_only=True)

@@ -14,6 +14,7 @@ from clusterproof.models.kubernetes.api import Labels
 from clusterproof.models.kubernetes.components import namespaces, quotas, webhooks
 from clusterproof.models.kubernetes.decisions.resource_quota import COUNTED_KINDS, pod_compute_usage
 from clusterproof.models.kubernetes.state import Cluster
+from clusterproof.models.kubernetes.state.admission_scope import WebhookScope
 from clusterproof.models.kubernetes.state.names import OwnerId, PodId
 from clusterproof.models.kubernetes.state.template_hashes import hash_label
 
@@ -47,10 +48,10 @@ def admit_deletion(c: Cluster, p: PodId) -> None:
         webhooks.admit(c, "DELETE", "Pod", c.scope.namespace(p, owner), labels_of(c, p, owner))
 
 
-def refuses_deletion(c: Cluster, p: PodId) -> bool:
-    """Whether a webhook that does not answer refuses the DELETE of a pod."""
+def refusing_deletion(c: Cluster, p: PodId) -> list[WebhookScope]:
+    """The webhooks that refuse the DELETE of a pod because they do not answer."""
     owner = c.pods[p].owner
-    return bool(webhooks.refusing(c, "DELETE", "Pod", c.scope.namespace(p, owner), labels_of(c, p, owner)))
+    return webhooks.refusing(c, "DELETE", "Pod", c.scope.namespace(p, owner), labels_of(c, p, owner))
 
 
 def admit(c: Cluster, kind: str, namespace: str, labels: Labels) -> None:

@@ -21,6 +21,7 @@ from clusterproof.models.kubernetes.api.refs import Ref
 from clusterproof.models.kubernetes.components.webhooks import REQUESTS
 from clusterproof.models.kubernetes.decisions.admission.surroundings import Surroundings
 from clusterproof.models.kubernetes.decisions.webhooks import (
+    CORDON,
     CREATE,
     DELETE,
     NODES,
@@ -39,6 +40,7 @@ from clusterproof.models.kubernetes.setup.workloads import Workload, full_name, 
 from clusterproof.wording import listed
 
 MAX_RESOURCES = 3
+_OUTLIVES_WORKERS = "even while a worker is lost, because its pods require a control-plane node"
 _OF_NODES = (*NODES, AdmissionRequest(operation="UPDATE", group="", resource="nodes/status"))
 _LABEL_OF_NODES = re.compile(r"((beta|node|node-role|topology)\.)?kubernetes\.io/")
 _TOKEN = AdmissionRequest(operation="CREATE", group="", resource="serviceaccounts/token")
@@ -63,8 +65,10 @@ def dropped_webhooks(applied: Sequence[api.Manifests]) -> Iterator[Fact]:
     for configuration in configurations:
         for webhook in (each for each in configuration.webhooks if each.failure_policy == "Fail"):
             seen = [each.request for each in sent if _may_see(webhook, each)]
-            why = _why_not_followed(webhook, everything) if seen else None
+            why = _why_not_followed(webhook, everything, applied[0].selection.namespace) if seen else None
             asked = () if why else REQUESTS.values()
+            if not why and webhook.outlives_workers and (CORDON in seen or DELETE in seen):
+                why, asked = _OUTLIVES_WORKERS, [each for each in asked if each != DELETE]
             if resources := dict.fromkeys(each.resource for each in seen if each not in asked):
                 changes = "other changes" if guards_nodes(webhook) and not why else "changes"  # than the taint
                 why = why or "even while the webhook is down"
@@ -83,11 +87,16 @@ def _may_see(webhook: Webhook, sent: Attributes) -> bool:
     return may_call_hook(webhook, sent) is not False
 
 
-def _why_not_followed(webhook: Webhook, manifests: api.Manifests) -> str | None:
-    """Why the model cannot tell whether a webhook is called and answers; None if it can."""
+def _why_not_followed(webhook: Webhook, manifests: api.Manifests, namespace: str) -> str | None:
+    """Why the model cannot tell whether a webhook is called and answers; None if it can.
+
+    namespace: the only one that was read; empty for all.
+    """
     service = {name_of(each): each for each in manifests.services}.get(service_of(webhook))
     if webhook.service is None or (service is not None and not service.selector):
         return "although its server is not in the manifests and may be down"
+    if service is None and namespace not in ("", webhook.service[0]):
+        return f"although its Service {service_of(webhook)} is outside the namespace {namespace}, and was not checked"
     if service is None:
         return f"although no manifest defines its Service {service_of(webhook)}"
     if webhook.conditional:

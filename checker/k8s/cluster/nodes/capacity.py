@@ -51,6 +51,8 @@ class Shortage:
     """The reason in the scheduler's words."""
     others: bool = False
     """Whether other workloads have the same priority, so that their pods may be left out instead."""
+    is_certain: bool = True
+    """False if another order of the scheduler may give each pod a node."""
 
 
 def shortage(manifests: api.Manifests, nodes: Sequence[api.NodeSpec]) -> Shortage | None:

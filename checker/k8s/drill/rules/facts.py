@@ -14,6 +14,7 @@ from clusterproof.checker.k8s.drill.simulate.cluster import DrilledCluster
 from clusterproof.checker.k8s.events.catalogue import Event
 from clusterproof.checker.k8s.mistakes.rule import ManifestFacts
 from clusterproof.checker.reports.conclusion.acceptance import Accepted
+from clusterproof.checker.request.inputs import Inputs
 from clusterproof.checker.request.request import DrillChoice, Request
 from clusterproof.checker.results.contradiction import Contradiction
 from clusterproof.data_classes import frozen
@@ -30,6 +31,8 @@ class Facts(ManifestFacts):
     request: Request
     with_unselected: Manifests | None = None
     """Also the objects of a running cluster that the user has not selected."""
+    dump: Inputs | None = None
+    """The inputs as a check reads them, if they say on which of their nodes the pods run."""
     hindrances: Sequence[Contradiction] = ()
     applications: Sequence[Application]
     cluster: DrilledCluster

@@ -5,6 +5,7 @@ from math import ceil
 
 from clusterproof.checker.k8s.cluster.nodes.capacity import shortage
 from clusterproof.checker.k8s.cluster.nodes.workers import workers_of, zones_of
+from clusterproof.checker.k8s.drill.plan.dumped_capacity import dumped_shortage
 from clusterproof.checker.k8s.drill.rules.facts import Facts
 from clusterproof.checker.k8s.drill.rules.pods_left import max_left
 from clusterproof.checker.k8s.mistakes.notes import WHOLE_CLUSTER, Basis, Note, note_on
@@ -43,14 +44,18 @@ def together_now(facts: Facts) -> Iterator[Note]:
     {
         "": "There is no capacity for {pods:#pod} of {0} ({why}).",
         "lost": "Without {lost} there is no capacity for {pods:#pod} of {0} ({why}).",
+        "order": "Without {lost} there may be no capacity for {pods:#pod} of {0} ({why}).",
     },
     "[[It may be others with the same priority as {peers}, if they are scheduled last.]]",
 )
 def no_capacity(facts: Facts) -> Iterator[Note]:
     """The pods that do not fit after the worst loss of one worker."""
-    if facts.sizes_known and (found := shortage(facts.manifests, facts.nodes)):
+    if not facts.sizes_known:
+        return
+    if found := dumped_shortage(facts.dump, facts.request) if facts.dump else shortage(facts.manifests, facts.nodes):
         names = tuple(map(Ref.named, found.pods))
-        case, pods, peers = "lost" if found.lost else "", sum(found.pods.values()), names * found.others
+        case = found.lost and ("lost" if found.is_certain else "order")
+        pods, peers = sum(found.pods.values()), names * found.others
         yield from (note_on(name, case=case, pods=pods, lost=found.lost, why=found.why, peers=peers) for name in names)
 
 

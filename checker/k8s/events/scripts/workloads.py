@@ -142,7 +142,7 @@ def restart_of_all(site: Site) -> Iterator[EventStep]:
 
 
 def _webhook_keeps_any(pods: Sequence[PodId], c: Cluster) -> bool:
-    return any(p in c.pods and not c.pods[p].deleting and admission.refuses_deletion(c, p) for p in pods)
+    return any(p in c.pods and not c.pods[p].deleting and admission.refusing_deletion(c, p) for p in pods)
 
 
 def apply_change(site: Site) -> list[Script]:
