@@ -8,7 +8,7 @@ from pathlib import Path
 
 import pytest
 from support.harness.commands import run_command
-from support.kubernetes.builder import as_text, env, init, job, read, service, with_metadata, workload
+from support.kubernetes.builder import as_text, bare_pod, env, init, job, read, service, with_metadata, workload
 
 from clusterproof.checker.k8s.mistakes.changes.comparison import Change, compare
 from clusterproof.checker.k8s.mistakes.changes.rollouts import rolled_out
@@ -72,13 +72,18 @@ def test_an_applied_file_gets_the_same_masks(password: str, monkeypatch: pytest.
 
 
 def test_a_text_without_credentials_keeps_its_lines() -> None:
-    """A password in a comment or in the logs of a dump goes."""
+    """A password in a comment, in the logs of a dump or in its pods goes."""
     plain, logs = (
         f"# the shop\n{as_text(workload())}\n",
         "==== START logs for a ====\nhunter2\n==== END logs for a ====\n",
     )
 
-    found = masked_texts({"plain": plain, "comment": f"# password: hunter2\n{plain}", "logs": plain + logs}, [])
+    owner = {"apiVersion": "apps/v1", "kind": "ReplicaSet", "name": "web", "uid": "1", "controller": True}
+    pod = as_text(with_metadata(bare_pod(container=env(TOKEN="hunter2")), uid="2", ownerReferences=[owner]))
+
+    found = masked_texts(
+        {"plain": plain, "pod": pod, "comment": f"# password: hunter2\n{plain}", "logs": plain + logs}, []
+    )
 
     assert (found["plain"], "hunter2" in str(found)) == (plain, False)
 

@@ -11,12 +11,11 @@ from pathlib import Path
 
 from clusterproof.models.kubernetes.api.masks import NUMBERED_MASK
 from clusterproof.models.kubernetes.manifests.credentials import with_masked_credentials, with_one_mask
-from clusterproof.models.kubernetes.manifests.dumps import without_logs
+from clusterproof.models.kubernetes.manifests.dumps import parse_manifests, without_logs
 from clusterproof.models.kubernetes.manifests.files import read_manifests
 from clusterproof.models.kubernetes.manifests.lists import flatten
 from clusterproof.models.kubernetes.manifests.resources import Resource
 from clusterproof.models.kubernetes.manifests.secret_values import MASK, SecretValues
-from clusterproof.models.kubernetes.manifests.yaml_tree import parse_documents
 
 _COMMENT = re.compile(r"(?<!\S)#(.*)")
 
@@ -39,15 +38,21 @@ def masked_texts(
 @lru_cache(maxsize=8)  # a run writes many traces
 def _masked(texts: tuple[str, ...], known: frozenset[str]) -> list[str]:
     """All texts share their masks, so that a later version of an object differs where it did before."""
-    texts = tuple(without_logs(each, "") for each in texts)
-    by_text = [[Resource(one, "") for each in parse_documents(text, "") for one in flatten(each, "")] for text in texts]
+    by_text = [[Resource(one, "") for each in parse_manifests(text, "") for one in flatten(each, "")] for text in texts]
     resources = [each for own in by_text for each in own]
     secrets = SecretValues({*known})
     secrets.keep_referenced_keys(each.node for each in resources)
     secrets.learn(resources)
     masked, results = iter(with_masked_credentials([secrets.masked_object(each.value()) for each in resources])), []
     for text, own in zip(texts, by_text, strict=True):
-        objects, comments = [*islice(masked, len(own))], _COMMENT.findall(text)
-        is_clean = objects == [each.value() for each in own] and with_one_mask(comments, MASK) == comments
+        objects = [*islice(masked, len(own))]
+        is_clean = objects == [each.value() for each in own] and not _may_have_more(text, own)
         results.append(text if is_clean else "".join(f"---\n{json.dumps(e, ensure_ascii=False)}\n" for e in objects))
     return results
+
+
+def _may_have_more(text: str, resources: Iterable[Resource]) -> bool:
+    """Whether a part that was not parsed may have a credential: a comment, a log, or most of a dumped object."""
+    comments = _COMMENT.findall(text)
+    is_dumped = any({"ownerReferences", "uid"}.intersection(each.keys("metadata")) for each in resources)
+    return is_dumped or without_logs(text, "") != text or with_one_mask(comments, MASK) != comments

@@ -246,6 +246,7 @@ def test_only_the_owner_reads_dumps_and_traces(command, here: Path) -> None:
     masked = [each for each in files if b"masked-credential-1" in each.read_bytes()]
     assert not any(b"hunter2" in each.read_bytes() for each in files)
     assert 3 <= len(masked) < len(files)
+    assert "replayed: " in command("replay", "out/worker-lost-1.itf.json").out
     assert masked == [each for each in files if each.stat().st_mode & 0o777 == 0o600]
 
 
