@@ -41,7 +41,7 @@ class Invented:
             PersistentVolumeClaim(
                 metadata=api.ObjectMeta(name=each.name, namespace=each.namespace),
                 access_modes=("ReadWriteMany",),
-                selector=api.LabelSelector(match_labels={"invented": ""}),  # so that it takes no real claim's volume
+                is_invented=True,
                 source=api.Source(file="", line=0),
             )
             for each in self.claims

@@ -51,6 +51,12 @@ class PersistentVolumeClaim:
     """Whether a default class is taken to exist without a manifest, so that no volume without a class fits."""
     is_static: bool = field(default=False, repr=False)
     """Whether it is known to need a PersistentVolume of the manifests, so that no class is taken to make one."""
+    is_invented: bool = field(default=False, repr=False)
+    """Whether it stands for a claim that no manifest has, and so takes no volume from a real one."""
+    is_stored: bool = field(default=False, eq=False, repr=False)
+    """Whether it was read from a cluster, whose admission has already given it a class or none."""
+    arrival: int = field(default=0, eq=False, repr=False)
+    """Its place in the order in which the claims, volumes and classes are written."""
     source: Source
 
 
@@ -64,7 +70,12 @@ class PersistentVolume:
     storage_class: str = ""
     is_block: bool = field(default=False, repr=False)
     claim: tuple[str, str] | None = None
-    """The namespace and name of the only claim that may use it."""
+    """The namespace and name of the only claim that may use it. The namespace is empty if claimRef has none."""
+    has_claim_uid: bool = field(default=False, repr=False)
+    """Whether its claimRef also has a uid, which no claim that is created later has."""
+    is_stored: bool = field(default=False, eq=False, repr=False)
+    """Whether it was read from a cluster."""
+    arrival: int = field(default=0, eq=False, repr=False)
     driver: str = ""
     """Its CSI driver; empty for another source."""
     attached: bool = False
@@ -95,4 +106,5 @@ class StorageClass:
     is_default: bool = False
     allowed_nodes: tuple[NodeSelectorTerm, ...] | None = None
     """The nodes on which its volumes can be created; None for all."""
+    arrival: int = field(default=0, eq=False, repr=False)
     source: Source

@@ -13,11 +13,11 @@ from clusterproof.models.kubernetes.api.status import ClusterStatus
 from clusterproof.models.kubernetes.decisions.admission.ledger import gate_of_object
 from clusterproof.models.kubernetes.decisions.admission.pod_creation import NewPod, PodOrigin, create_pod
 from clusterproof.models.kubernetes.decisions.admission.surroundings import Surroundings
+from clusterproof.models.kubernetes.decisions.claim_binding import NEW_VOLUME
 from clusterproof.models.kubernetes.decisions.scheduling.node_volume_limits import Volumes, can_attach
 from clusterproof.models.kubernetes.manifests.limits import MAX_PODS, pool_size
 from clusterproof.models.kubernetes.manifests.pod_specs import pod_origins
 from clusterproof.models.kubernetes.setup.constants.dropped_quotas import keys_at_risk
-from clusterproof.models.kubernetes.setup.constants.storage import class_of
 from clusterproof.models.kubernetes.setup.workloads import replicas_of, workloads_of
 from clusterproof.models.kubernetes.state.names import PodId
 from clusterproof.wording import listed
@@ -35,7 +35,7 @@ def gates_in(applied: Sequence[api.Manifests]) -> Iterator[Fact]:
     pods = [each for manifests in applied for each in _pods(manifests, around)]
     yield from _quotas(applied, pods)
     for status in (each.status for each in applied if each.status.volume_limits):
-        volumes = [(origin, {v for pod in own for v in _csi_volumes(pod, applied, around)}) for origin, own in pods]
+        volumes = [(origin, {v for pod in own for v in _csi_volumes(pod, around)}) for origin, own in pods]
         yield from _volume_limits(status, volumes)
     for origin, own in pods:
         found = dict.fromkeys(each for pod in own for each in pod.gates if each.gate not in OF_PROGRAMS)
@@ -72,15 +72,13 @@ def _quotas(applied: Sequence[api.Manifests], pods: Pods) -> Iterator[Fact]:
             yield _fact(FactKind.UNENFORCED_QUOTA, origin, gate_of_object(Ref.to(quota)))
 
 
-def _csi_volumes(pod: NewPod, applied: Sequence[api.Manifests], around: Surroundings) -> Iterator[tuple[str, str]]:
+def _csi_volumes(pod: NewPod, around: Surroundings) -> Iterator[tuple[str, str]]:
     """The driver and the name of each volume that a pod may get. An unbound claim stands for its volume."""
     for claim in pod.claims:
-        if volume := around.volumes.get(claim.volume_name):
-            yield volume.driver, claim.volume_name
-            continue
-        drivers = {each.driver for each in around.volumes.values() if each.storage_class == (claim.storage_class or "")}
-        if storage_class := class_of(claim, applied):
-            drivers.add(storage_class.provisioner)
+        binding = around.binder.bind(claim)
+        drivers = {around.binder.volumes[name].driver for name in binding.choices if name != NEW_VOLUME}
+        if NEW_VOLUME in binding.choices and binding.storage_class:
+            drivers.add(binding.storage_class.provisioner)
         yield from ((each, claim.volume_name or str(Ref.to(claim))) for each in drivers)
 
 

@@ -27,6 +27,7 @@ class RelatedObjects:
         self._jobs, self._remaining = [*_finished_jobs(manifests)], remaining_quotas(manifests, nodes)
         self._claims = {Ref.to(each): each for each in manifests.persistent_volume_claims}
         self._volumes = grouped((e.claim and _without_ordinal(*e.claim), e) for e in manifests.persistent_volumes)
+        self._by_name = {each.metadata.name: each for each in manifests.persistent_volumes}
         self._of_class = {each.storage_class: each for each in manifests.persistent_volumes}
 
     def around(self, own: api.Manifests) -> tuple[api.Manifests, api.Manifests]:
@@ -81,6 +82,9 @@ class RelatedObjects:
         if not names:
             return ()
         found = [each for name in dict.fromkeys((None, *names)) for each in self._volumes.get(name, ())]
+        own = (self._claims[claim] for each in workloads for claim in claims_of(each) if claim in self._claims)
+        named = (self._by_name[name] for name in dict.fromkeys(e.volume_name for e in own) if name in self._by_name)
+        found += [each for each in named if each not in found]
         classes = {each.storage_class for each in found}
         return (*found, *(volume for name, volume in self._of_class.items() if name not in classes))
 

@@ -40,7 +40,7 @@ class Placer:
         self._cluster = cluster
         self._closed = {*cordoned, *cluster.present.dead_nodes}
         self._claims = cluster.surroundings.claims
-        self._volumes = cluster.surroundings.volumes
+        self._volumes = cluster.surroundings.binder.volumes
         self._pending = [each for each in cluster.all_pods() if each.status.is_active and not each.status.node]
 
     def unknown_volumes(self, new: PlacedPod) -> Iterator[Factor]:

@@ -52,6 +52,7 @@ ALWAYS_SHOWN = (
     "defaults",
     "shared-file-system",
     "default-class",
+    "bound-claim",
     "host-path",
     "node-repair",
     "date",

@@ -4,6 +4,7 @@ from collections.abc import Iterator
 
 from clusterproof.checker.k8s.cluster.assumed_storage import (
     assumed_disks,
+    bindings_of,
     claims_a_host_path,
     classes_shared_by_name,
     missing_classes,
@@ -27,6 +28,7 @@ from clusterproof.models.kubernetes.api.needs import API_SERVER
 from clusterproof.models.kubernetes.api.operators import FAILOVER, QUORUM, QUORUM_GROUP
 from clusterproof.models.kubernetes.api.refs import Ref
 from clusterproof.models.kubernetes.api.topology import HOSTNAME
+from clusterproof.models.kubernetes.decisions.claim_binding import Binder
 from clusterproof.models.kubernetes.setup.workloads import full_name, template_of, waits_for_deletion, workloads_of
 
 PUBLIC_PORTS = {80, 443}
@@ -100,6 +102,17 @@ def shared_file_system(facts: Facts) -> Iterator[Note]:
 def default_class(facts: Facts) -> Iterator[Note]:
     """Without a default class, some of these claims would stay Pending."""
     users = users_of_default_class(facts.manifests, facts.cluster.topology.storage_classes)
+    return (note_on(each, origin=Basis.ASSUMED) for each in users)
+
+
+@assumption(
+    "A claim gets its PersistentVolume",
+    "The claims of {0} get their PersistentVolumes, which depends on the default StorageClass or an administrator.",
+)
+def bound_claim(facts: Facts) -> Iterator[Note]:
+    """The manifests lack the volume, or do not say which class the claim gets."""
+    binder = Binder([facts.manifests])
+    users = (e for e in facts.workloads if any(each.premise for each in bindings_of(e, facts.manifests, binder)))
     return (note_on(each, origin=Basis.ASSUMED) for each in users)
 
 

@@ -214,9 +214,9 @@ def _write_pod(c: Cluster, p: PodId, owner: OwnerId | None, present: Present) ->
 
 def _attach_volumes(c: Cluster, p: PodId, n: NodeId) -> None:
     for claim in c.scope.claims_of(p, c.pods[p].owner):
-        held, free = c.claims[claim], volumes.available(c, claim)
+        held, free = c.claims[claim], volumes.available(c, claim, n) or volumes.available(c, claim)
         if held.volume is None and free:
-            held.volume, held.home = max(free, key=lambda v: n in c.scope.volumes[v].nodes), n
+            held.volume, held.home = free[0], n
         if held.volume is not None and c.scope.volumes[held.volume].attached and c.scope.claims[claim].one_node:
             held.attached = held.attached if c.pods[p].phase is PodPhase.PENDING else n
 

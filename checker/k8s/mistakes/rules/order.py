@@ -29,8 +29,8 @@ from clusterproof.checker.repository.deployed import Deployed
 from clusterproof.checker.repository.units import CHART, Rendered
 from clusterproof.groups import grouped
 from clusterproof.models.kubernetes.api.refs import Ref
+from clusterproof.models.kubernetes.decisions.claim_binding import Binder
 from clusterproof.models.kubernetes.manifests.hooks import Operation, Phase
-from clusterproof.models.kubernetes.setup.constants.storage import class_of
 
 if TYPE_CHECKING:  # only --from needs to load it
     from clusterproof.checker.k8s.mistakes.changes.comparison import Change
@@ -135,11 +135,10 @@ def _early_claims(whole: Installation, unit: Sequence[Delivery]) -> Iterator[Not
 
     Source: argoproj/gitops-engine, pkg/health/health_pvc.go
     """
-    own = {Ref.to(each.written): each for each in unit}
+    own, binder = {Ref.to(each.written): each for each in unit}, Binder([whole.manifests])
     for claim in (each for each in whole.manifests.persistent_volume_claims if Ref.to(each) in own):
-        storage_class, ref = class_of(claim, [whole.manifests]), Ref.to(claim)
-        is_reserved = any(each.claim == (ref.namespace, ref.name) for each in whole.manifests.persistent_volumes)
-        if storage_class is None or not storage_class.waits or claim.volume_name or is_reserved:
+        binding, ref = binder.bind(claim), Ref.to(claim)
+        if binding.storage_class is None or not binding.waits:
             continue
         users = [owner for owner, spec in whole.pods.items() if ref in named_by(spec, owner.namespace)]
         if users and all(whole.comes_after(each, own[ref], Operation.SYNC) for each in users):

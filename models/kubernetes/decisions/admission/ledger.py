@@ -232,8 +232,8 @@ POD_SPEC = _fields(
 KINDS = {
     **_fields(
         modelled="""ConfigMap CronJob DaemonSet Deployment HorizontalPodAutoscaler Ingress Job
-            MutatingWebhookConfiguration Namespace NetworkPolicy Node PersistentVolumeClaim Pod PodDisruptionBudget
-            PriorityClass ReplicaSet RuntimeClass Secret Service StatefulSet StorageClass
+            MutatingWebhookConfiguration Namespace NetworkPolicy Node PersistentVolume PersistentVolumeClaim Pod
+            PodDisruptionBudget PriorityClass ReplicaSet RuntimeClass Secret Service StatefulSet StorageClass
             ValidatingWebhookConfiguration""",
         harmless="""APIService Binding CSIDriver CertificateSigningRequest ClusterRole ClusterRoleBinding
             ComponentStatus ControllerRevision CustomResourceDefinition EndpointSlice Endpoints Event Eviction
@@ -251,7 +251,7 @@ KINDS = {
     **_each("MutatingAdmissionPolicy MutatingAdmissionPolicyBinding", Gate.POLICY),
     **_each("ValidatingAdmissionPolicy ValidatingAdmissionPolicyBinding", Gate.POLICY),
     **_each("CSINode VolumeAttachment", Gate.VOLUME_LIMIT),
-    **_each("CSIStorageCapacity PersistentVolume", Gate.VOLUME_BINDING),
+    "CSIStorageCapacity": Gate.VOLUME_BINDING,
     "LimitRange": Gate.LIMIT_RANGE,
     "ReplicationController": Gate.CAPACITY,
     "ResourceQuota": Gate.QUOTA,

@@ -12,7 +12,6 @@ from clusterproof.models.kubernetes.api.storage import PersistentVolumeClaim
 from clusterproof.models.kubernetes.decisions import webhooks
 from clusterproof.models.kubernetes.decisions.admission.ledger import gate_of_object
 from clusterproof.models.kubernetes.decisions.admission.surroundings import Surroundings
-from clusterproof.models.kubernetes.decisions.scheduling.volume_binding import volume_satisfies_claim
 
 MOUNTABLE_SECRETS = "kubernetes.io/enforce-mountable-secrets"
 
@@ -47,15 +46,7 @@ def of_claim(namespace: str, claim: PersistentVolumeClaim, around: Surroundings)
         bounds = each.of_claims
         if bounds and not bounds.minimum.get("storage", 0) <= claim.storage_bytes <= bounds.maximum.get("storage", inf):
             yield gate_of_object(Ref.to(each))
-    if volume := around.volumes.get(claim.volume_name):
-        is_taken = volume.claim not in (None, (namespace, claim.metadata.name))
-        if (
-            is_taken
-            or claim.storage_class not in (None, volume.storage_class)
-            or not volume_satisfies_claim(volume, claim)
-        ):
-            yield gate_of_object(Ref.to(volume))
-    elif not claim.volume_name:
+    if not claim.volume_name:
         yield from of_kind("CSIStorageCapacity", around)
 
 

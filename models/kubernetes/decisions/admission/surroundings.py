@@ -9,7 +9,8 @@ from clusterproof.groups import grouped
 from clusterproof.models.kubernetes.api import Manifests
 from clusterproof.models.kubernetes.api.other import OtherObject
 from clusterproof.models.kubernetes.api.refs import Ref
-from clusterproof.models.kubernetes.api.storage import PersistentVolume, PersistentVolumeClaim
+from clusterproof.models.kubernetes.api.storage import PersistentVolumeClaim
+from clusterproof.models.kubernetes.decisions.claim_binding import Binder
 
 
 class Surroundings:
@@ -35,9 +36,9 @@ class Surroundings:
         return {Ref.to(each): each for m in self._applied for each in m.persistent_volume_claims}
 
     @cached_property
-    def volumes(self) -> dict[str, PersistentVolume]:
-        """The PersistentVolumes."""
-        return {each.metadata.name: each for m in self._applied for each in m.persistent_volumes}
+    def binder(self) -> Binder:
+        """The PersistentVolumes, and which of them each claim may get."""
+        return Binder(self._applied)
 
     @cached_property
     def others(self) -> dict[str, list[OtherObject]]:

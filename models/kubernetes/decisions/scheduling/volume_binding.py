@@ -9,7 +9,7 @@ from __future__ import annotations
 from collections.abc import Sequence
 
 from clusterproof.models.kubernetes.api import NodeSpec
-from clusterproof.models.kubernetes.api.storage import PersistentVolume, PersistentVolumeClaim
+from clusterproof.models.kubernetes.api.storage import PersistentVolume
 from clusterproof.models.kubernetes.decisions.scheduling.node_affinity import term_matches
 from clusterproof.models.kubernetes.decisions.scheduling.refusal import Refusal
 from clusterproof.models.kubernetes.decisions.scheduling.snapshot import NodeInfo, PlacedPod
@@ -37,9 +37,3 @@ def can_use_volume(node: NodeSpec, volume: PersistentVolume) -> bool:
     """Whether the node affinity and the zone of a volume allow a node. Source: CheckNodeAffinity"""
     has_affinity = volume.nodes is None or any(term_matches(term, node) for term in volume.nodes)
     return has_affinity and is_in_volume_zone(node, volume)
-
-
-def volume_satisfies_claim(volume: PersistentVolume, claim: PersistentVolumeClaim) -> bool:
-    """Whether its size and modes fit. Source: pkg/controller/volume/persistentvolume (checkVolumeSatisfyClaim)"""
-    has_modes = volume.is_block == claim.is_block and set(claim.access_modes) <= set(volume.access_modes)
-    return has_modes and volume.storage_bytes >= claim.storage_bytes

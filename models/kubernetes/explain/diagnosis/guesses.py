@@ -109,7 +109,7 @@ def _about_a_binding(claim: ClaimScope) -> str:
         )
     return (
         f"The claims of {_class_of(claim)} {only} If the cluster has others, add their manifests. "
-        "If that class provisions volumes, reserve each PersistentVolume for its own claim with claimRef."
+        "If that class provisions volumes, add its manifest, or reserve each PersistentVolume with claimRef."
     )
 
 
@@ -132,12 +132,24 @@ def _with_claims(found: Diagnosis, c: Cluster, claims: Iterable[ClaimId], guesse
     involved, guesses = [*found.involved], [*filter(None, guesses)]
     for name in claims:
         claim = c.scope.claims[name]
-        if claim.has_assumed_class and guesses:
+        if claim.has_assumed_class and (guesses or claim.unbindable):
             guesses.append(_DEFAULT_CLASS)
+        guesses += _about_late_volumes(c, name)
         involved += (f"PersistentVolumeClaim/{name}", f"StorageClass/{claim.class_name}")
         involved += (each for each in claim.volumes if c.scope.volumes[each].given)
+        if claim.unbindable and claim.unbindable.meant:
+            involved.append(f"PersistentVolume/{claim.unbindable.meant.metadata.name}")
         involved += workloads_with(c, claim.pods)
     return evolve(found, guesses=tuple(dict.fromkeys(guesses)), involved=tuple(involved))
+
+
+def _about_late_volumes(c: Cluster, name: ClaimId) -> list[str]:
+    """The guess for a claim that has got a new volume, although one of the manifests is free."""
+    volume, free = c.claims[name].volume, [v for v in volumes.free_volumes(c, name) if c.scope.volumes[v].given]
+    if c.scope.claims[name].waits or volume is None or c.scope.volumes[volume].given or not free:
+        return []
+    late = f"PersistentVolumeClaim/{name} is assumed to get a new volume before {some_of(free)} can arrive."
+    return [f"{late} Write the volume before the claim, or name it in volumeName."]
 
 
 def with_port_variable(found: Diagnosis, c: Cluster, p: PodId, asked: Iterable[tuple[Container, int]]) -> Diagnosis:

@@ -34,6 +34,7 @@ from clusterproof.models.kubernetes.explain.diagnosis.guesses import with_places
 from clusterproof.models.kubernetes.explain.diagnosis.placement import PLACEMENT_FIXES, PlacementFix
 from clusterproof.models.kubernetes.explain.diagnosis.rollouts import stopping_first
 from clusterproof.models.kubernetes.explain.diagnosis.room import LackOfRoom, pods_without_room
+from clusterproof.models.kubernetes.explain.diagnosis.unbound_claims import changes_for_claims, with_unbindable_claims
 from clusterproof.models.kubernetes.explain.diagnosis.workloads import (
     PodOwner,
     advice,
@@ -79,7 +80,7 @@ def pods_without_node(c: Cluster, targets: Targets = no_targets) -> Iterator[Dia
             incoming, there = scheduler.placed(c, p, pod), scheduler.snapshot(c, p)
             workload = workload_of(c.scope, p, pod.owner)
             changes = tuple(_changes(targets, workload, list(reasons.values()), incoming, there))
-            changes = tuple(_for_empty_classes(c, p, pod)) or before_other_storage(c, targets, p, changes)
+            changes = tuple(changes_for_claims(c, p)) or before_other_storage(c, targets, p, changes)
             if lack := lacks.get(p):
                 changes = _for_room(workload, lack, changes)
             fix = stopping_first(c, targets, workload)
@@ -103,7 +104,7 @@ def _with_its_grounds(found: Diagnosis, c: Cluster, p: PodId) -> Diagnosis:
     crowded = {n for n, each in reasons.items() if _is_caused_by_pods(each)}
     found = attrs.evolve(found, involved=workloads_with(c, (q for q, pod in c.pods.items() if pod.node in crowded)))
     has_volumes = any("volumes" in each.fields for each in reasons.values())
-    return with_places_of_volumes(found, c, p) if has_volumes else found
+    return with_unbindable_claims(with_places_of_volumes(found, c, p), c, p) if has_volumes else found
 
 
 def _is_caused_by_pods(refusal: Refusal) -> bool:
@@ -115,17 +116,6 @@ def _code(reasons: Mapping[str, Refusal]) -> str:
     """A pod is pinned if only its rules for nodes are to blame, beside the taints of the nodes that are away."""
     fields = {field for each in reasons.values() for field in each.fields} - {"tolerations"}
     return codes.PINNED if fields and all(each.startswith("node") for each in fields) else codes.UNSCHEDULABLE
-
-
-def _for_empty_classes(c: Cluster, p: PodId, pod: Pod) -> Iterator[str]:
-    """Charts write an empty class by mistake when they quote a value that is not set."""
-    workload = workload_of(c.scope, p, pod.owner)
-    claims = (c.scope.claims[each] for each in c.scope.claims_of(p, pod.owner))
-    if workload and any(each.has_empty_class and not each.volumes for each in claims):
-        yield workload.change(
-            'Remove storageClassName: "" from the PersistentVolumeClaim, name a class, or add a matching '
-            "PersistentVolume. An empty name turns off the default StorageClass."
-        )
 
 
 def _for_room(workload: PodOwner | None, lack: LackOfRoom, others: tuple[str, ...]) -> tuple[str, ...]:

@@ -79,15 +79,9 @@ def limited(size: str) -> list[Object]:
     ]
 
 
-def named_volume(mode: str) -> list[Object]:
-    """Return a workload whose claim names its volume."""
-    spec = {
-        "accessModes": ["ReadWriteMany"],
-        "capacity": {"storage": "1Gi"},
-        "csi": {"driver": "a"},
-        "volumeMode": mode,
-    }
-    return [workload(pod=mounts("data")), claim("data", volumeName="a"), thing("PersistentVolume", "a", spec=spec)]
+def with_volume_mode(mode: str) -> list[Object]:
+    """Return a workload with a claim, for which a provisioner may not support the mode."""
+    return [workload(pod=mounts("data")), claim("data", volumeMode=mode)]
 
 
 def bound_policy(team: str) -> list[Object]:
@@ -109,7 +103,7 @@ def bound_policy(team: str) -> list[Object]:
         (Gate.VALIDATION, lambda length: [workload("w" * length, kind="StatefulSet")], 53, 52),
         (Gate.SERVICE_ACCOUNT, account, "web", "other"),
         (Gate.LIMIT_RANGE, limited, "1000Mi", "1Gi"),
-        (Gate.VOLUME_BINDING, named_volume, "Block", "Filesystem"),
+        (Gate.VOLUME_BINDING, with_volume_mode, "Block", "Filesystem"),
         (Gate.POLICY, bound_policy, "a", "b"),
     ],
 )
