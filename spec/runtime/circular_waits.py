@@ -6,9 +6,12 @@ By default, only the former are a deadlock. To see whom a process holds up, a tr
 
 from __future__ import annotations
 
+from collections import Counter
 from collections.abc import Callable, Iterator, Mapping, Sequence
 from functools import cached_property
 from typing import TYPE_CHECKING, Any
+
+from attrs import Factory
 
 from clusterproof.components import unbounded
 from clusterproof.data_classes import define
@@ -19,8 +22,11 @@ from clusterproof.runtime.instances import Instance
 if TYPE_CHECKING:
     from clusterproof.runtime.compiled import Compiled
 
-MAX_STATES = 100
+MAX_STATES = 40
 """How far a trial goes."""
+
+MAX_AT_REST = 10
+"""After so many states at rest in which the processes stand at the same labels, such states get no further trial."""
 
 MAX_FORCED_RUNS = 100
 """How many numbers of a wide range each of its steps tries."""
@@ -33,6 +39,8 @@ class CircularWaits:
     compiled: Compiled
     copy: Callable[[], Compiled]
     """Prepares the system once more. The trial runs reach impossible states, which must leave no trace in a search."""
+    _at_rest: Counter[tuple[Instance, ...]] = Factory(Counter)
+    _deadlocked: set[tuple[Instance, ...]] = Factory(set)
 
     @cached_property
     def _trials(self) -> Compiled:
@@ -48,13 +56,21 @@ class CircularWaits:
         """Whether some processes wait for each other, and one of them is in the middle of its work."""
         if self._has_had_a_fault(row):
             return False
-        waiting = [each for each in next_steps(self.compiled, row) if not self._is_paused(each, row)]
-        if len(waiting) < 2:
+        labels = tuple(next_steps(self.compiled, row))
+        # Trials cost as much as hundreds of states, and a system may come to rest in most of its states.
+        if len(labels) < 2 or (self._at_rest[labels] >= MAX_AT_REST and labels not in self._deadlocked):
             return False
+        if self._wait_for_each_other([each for each in labels if not self._is_paused(each, row)], row):
+            self._deadlocked.add(labels)
+            return True
+        self._at_rest[labels] += 1
+        return False
+
+    def _wait_for_each_other(self, waiting: Sequence[Instance], row: str) -> bool:
         state = self.compiled.schema.state(row)
         idle = (each for each in waiting if _process_of(each).is_idle(state, *each.arguments))
         busy = {each.lane for each in waiting} - {each.lane for each in idle if row != self._dead_start}
-        if not busy:
+        if len(waiting) < 2 or not busy:
             return False
         (start,) = self._trials.rows_of([state])
         steps = [self._trials.instances[each.number] for each in waiting]
