@@ -122,6 +122,8 @@ def test_a_group_is_like_one_action(mode, together, others, strongly):
         domains={Jumps: [tuple(together)], **strolls},
     )
 
-    found, expected = check_system(grouped, **mode.options), check_system(alone, engine="reference")
+    names = [each.name for each in properties]  # a budget of 0 excuses a vacuous property unless it is named
+    found = check_system(grouped, properties=names, **mode.options)
+    expected = check_system(alone, properties=names, engine="reference")
 
     assert [each.verdict for each in found.properties] == [each.verdict for each in expected.properties]

@@ -125,7 +125,7 @@ def test_mistakes_pass_nothing():
 
     with pytest.raises(SpecError, match=r"(?s)power_off sets `up` .*call stop_node"):
         check(cluster(app(), "service-available", cloud))
-    with pytest.raises(PropertyFailed, match=r"cloud\.strike: it never changed"):
+    with pytest.raises(PropertyFailed, match="The fault strike never changes the state"):
         check(cluster(app(), "service-available", fault(lambda c: None)))
     with pytest.raises(SpecError, match="no node has a zone"):
         check(cluster(app(), "service-available", fault(lose_zone)))
