@@ -25,9 +25,12 @@ TIMEOUT_SECONDS = 60
 # Readable on a high-resolution screen; SVG needs no resolution.
 PNG_DOTS_PER_INCH = "144"
 INSTALL = "install Graphviz, or `pip install graphviz-pure`"
-_PNG_TEXT = b"tEXtSoftware\0clusterproof"
-_MARKS = {".dot": b"digraph clusterproof {", ".svg": b"<!-- Title: clusterproof ", ".png": _PNG_TEXT}
-"""What shows that clusterproof has written a file. Graphviz puts the name of the graph into its SVG."""
+_MARKS = {
+    ".dot": b"digraph clusterproof {",
+    ".svg": b"<!-- Title: clusterproof ",
+    ".png": b"tEXtSoftware\0clusterproof",
+}
+"""What shows that clusterproof has written a file. Graphviz puts the same comment into an SVG."""
 _PNG_HEADER_BYTES = 33
 
 
@@ -58,7 +61,8 @@ def write_graph(graph: graphviz.Digraph, directory: Path, stem: str, svg: str = 
     programs = renderers()
     if svg:
         paths.append(source.with_suffix(".svg"))
-        write_atomically(paths[-1], f"{svg}{_MARKS['.svg'].decode()}-->\n")
+        write_atomically(paths[-1], svg)
+        _mark(paths[-1])
     for form in ("png",) if svg else ("svg", "png"):
         failure = ""
         for program in programs:
@@ -82,12 +86,16 @@ def foreign_files(directory: Path, stem: str) -> list[Path]:
     return [path for path in existing if not (path.is_file() and marks[path] in path.read_bytes())]
 
 
-def _mark_png(path: Path) -> None:
-    """Add a chunk of text after the header. Source: https://www.w3.org/TR/png-3/#11tEXt"""
-    content = path.read_bytes()
-    chunk = (len(_PNG_TEXT) - len("tEXt")).to_bytes(4) + _PNG_TEXT + zlib.crc32(_PNG_TEXT).to_bytes(4)
-    with atomic_writer(path) as file:
-        file.write(content[:_PNG_HEADER_BYTES] + chunk + content[_PNG_HEADER_BYTES:])
+def _mark(picture: Path) -> None:
+    """Add a comment to an SVG, or a chunk of text after the header of a PNG."""
+    content, mark = picture.read_bytes(), _MARKS[picture.suffix]
+    if picture.suffix == ".png":
+        chunk = (len(mark) - len("tEXt")).to_bytes(4) + mark + zlib.crc32(mark).to_bytes(4)
+        content = content[:_PNG_HEADER_BYTES] + chunk + content[_PNG_HEADER_BYTES:]
+    else:
+        content += mark + b"-->\n"
+    with atomic_writer(picture) as file:
+        file.write(content)
 
 
 def renderers() -> list[Path]:
@@ -113,8 +121,7 @@ def _draw(program: Path, source: Path, picture: Path, form: str) -> str:
         problem = error.strerror or "does not start"
     else:
         if done.returncode == 0 and picture.is_file():
-            if form == "png":
-                _mark_png(picture)
+            _mark(picture)
             return ""
         problem = (done.stderr.strip().splitlines() or [f"exit code {done.returncode}"])[0]
     picture.unlink(missing_ok=True)
