@@ -107,6 +107,14 @@ def test_a_pass_names_what_its_binding_rests_on(guessed, assumption, stated):
     assert [(each.code, assumption in each.screen) for each in found] == [(0, True), (0, False)]
 
 
+def test_a_volume_may_be_reserved_in_the_namespace_that_a_deployment_chooses():
+    """The error names the option with which the claim is in that namespace, too."""
+    objects = volume(claimRef=OWN | {"namespace": "shop"}), named(), WEB
+
+    assert "add -n shop instead" in run_on(PROVE, *objects).screen
+    assert run_on(f"{PROVE} -n shop", *objects).code == 0
+
+
 def test_a_stated_default_class_keeps_a_claim_from_its_named_volume():
     """Admission gives the claim that class, which the volume does not have."""
     command = f"{PROVE} --set=storage_classes=default=network"

@@ -32,8 +32,8 @@ class Misfit(Enum):
 
     RESERVED = auto()
     """The volume's claimRef names another claim."""
-    NO_NAMESPACE = auto()
-    """Its claimRef has the name of the claim, but no namespace."""
+    NAMESPACE = auto()
+    """Its claimRef has the name of the claim, but no namespace, or one in which no manifest has such a claim."""
     STALE_UID = auto()
     """Its claimRef has the uid of an earlier claim with the same name."""
     SIZE = auto()
@@ -120,6 +120,8 @@ class Binder:
 
     def misfits(self, claim: PersistentVolumeClaim, volume: PersistentVolume) -> list[Misfit]:
         """All reasons why a claim cannot get a volume."""
+        if volume.claim not in (None, _identity(claim)) and (volume.is_stored or volume.claim in self.claims):
+            return [Misfit.RESERVED]
         found = _misfits(claim, volume, self.class_name_of(claim))
         if claim.volume_name and self._precedes_default_class(claim):
             return found or _misfits(claim, volume, "")  # it must fit in either order, because it keeps its class
@@ -211,14 +213,14 @@ def _identity(claim: PersistentVolumeClaim) -> tuple[str, str]:
 
 def _misfits(claim: PersistentVolumeClaim, volume: PersistentVolume, class_name: str | None) -> list[Misfit]:
     """A reserved volume may have any class and labels. If the claim names it, too, nothing else is compared."""
-    is_meant = volume.claim in (_identity(claim), ("", claim.metadata.name))
+    is_meant = volume.claim is not None and volume.claim[1] == claim.metadata.name
     is_compared = not (is_meant and claim.volume_name)
     # In a dump, the uid is that of the claim which has the volume, and such a claim has a volumeName.
     has_uid = volume.is_stored and bool(claim.volume_name or not claim.is_stored)
     is_selected = bool(claim.volume_name) or claim.selector is None or matches(claim.selector, volume.metadata.labels)
     holds = {
         Misfit.RESERVED: volume.claim is not None and not is_meant,
-        Misfit.NO_NAMESPACE: is_meant and volume.claim != _identity(claim),
+        Misfit.NAMESPACE: is_meant and volume.claim != _identity(claim),
         Misfit.STALE_UID: is_meant and volume.has_claim_uid and not has_uid,
         Misfit.SIZE: is_compared and volume.storage_bytes < claim.storage_bytes,
         Misfit.ACCESS_MODES: is_compared and not {*claim.access_modes} <= {*volume.access_modes},

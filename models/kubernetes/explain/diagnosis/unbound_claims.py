@@ -85,10 +85,12 @@ def _changes(unbindable: Unbindable) -> Iterator[str]:
         yield change(claim.source, str(Ref.to(claim)), _without_a_volume(unbindable))
         return
     edits = {each: _words(each, unbindable, volume)[1] for each in unbindable.misfits}
-    of_volume = [edits.pop(each) for each in (Misfit.NO_NAMESPACE, Misfit.STALE_UID) if each in edits]
+    of_volume = [edits.pop(each) for each in (Misfit.NAMESPACE, Misfit.STALE_UID) if each in edits]
     if of_volume:
         text = f"In the claimRef of {Ref.to(volume)}, {series(of_volume)}. The claim then gets the data in that volume."
-        yield change(volume.source, str(Ref.to(volume)), text)
+        namespace = volume.claim[0] if volume.claim and Misfit.NAMESPACE in unbindable.misfits else ""
+        other = f"If you deploy the claim in {namespace}, add -n {namespace} instead." if namespace else ""
+        yield change(volume.source, str(Ref.to(volume)), text, other)
     if edits:
         text = f"To use {Ref.to(volume)} and its data, {series([*edits.values()])} in the claim."
         other = "" if claim.volume_name else alternative(SuggestedChange(_without_a_volume(unbindable)))
@@ -114,12 +116,11 @@ def _words(misfit: Misfit, unbindable: Unbindable, volume: PersistentVolume) -> 
     """What is true of the volume, and the edit that mends it."""
     size, modes = quantity("memory", volume.storage_bytes), f"[{', '.join(volume.access_modes)}]"
     mode, labels = "Block" if volume.is_block else "Filesystem", yaml_line(dict(volume.metadata.labels))
+    namespace, owner = volume.claim or ("", "")
+    where = f"to the namespace {namespace}" if namespace else "without a namespace"
     words = {
-        Misfit.RESERVED: (f"is reserved for {qualified(*volume.claim or ('', '')).lstrip('/')}", ""),
-        Misfit.NO_NAMESPACE: (
-            "has a claimRef without a namespace",
-            f"set namespace: {unbindable.claim.metadata.namespace}",
-        ),
+        Misfit.RESERVED: (f"is reserved for {qualified(namespace or 'default', owner)}", ""),
+        Misfit.NAMESPACE: (f"has a claimRef {where}", f"set namespace: {unbindable.claim.metadata.namespace}"),
         Misfit.STALE_UID: ("has a claimRef with the uid of an earlier claim", "remove uid"),
         Misfit.SIZE: (f"has only {size}", f"request at most {size}"),
         Misfit.ACCESS_MODES: (f"has only the access modes {modes}", f"set accessModes: {modes}"),
