@@ -66,7 +66,7 @@ def dropped_webhooks(applied: Sequence[api.Manifests]) -> Iterator[Fact]:
         for webhook in (each for each in configuration.webhooks if each.failure_policy == "Fail"):
             seen = [each.request for each in sent if _may_see(webhook, each)]
             why = _why_not_followed(webhook, everything, applied[0].selection.namespace) if seen else None
-            asked = () if why else REQUESTS.values()
+            asked = [] if why else [*REQUESTS.values()]
             if not why and webhook.outlives_workers and (CORDON in seen or DELETE in seen):
                 why, asked = _OUTLIVES_WORKERS, [each for each in asked if each != DELETE]
             if resources := dict.fromkeys(each.resource for each in seen if each not in asked):

@@ -38,7 +38,8 @@ def _after(counted: CountedLoss) -> Shortage | None:
     if not counted.bad_orders:
         return None
     order, loss = max(counted.bad_orders, key=lambda each: len(each.without_room)), counted.loss
-    why = next(filter(None, (_lack(order.after, each.pods, each.nodes) for each in order.without_room)), "")
+    lacks = (_lack(order.after, each.pods, each.nodes) for each in order.without_room)
+    why = next(filter(None, lacks), "Insufficient resources")  # a later preemption may have left a gap
     return Shortage(lost=loss.name, pods=Counter(loss.without_room), why=why, is_certain=loss.is_proved_by_sum)
 
 
