@@ -28,9 +28,10 @@ class Hint(Enum):
 
 _WORD_OF_NAME = re.compile(r"[A-Z]+(?![a-z])|[A-Z]?[a-z]+")
 _CREDENTIAL = re.compile(
-    r"\w*(?:password|passwd|passphrase|secret|token|credential|(?:api|access|private|secret|master|account)key)"
+    r"\w*(?:password|passwd|passphrase|secret|token|credential)"
+    r"|\w*(?:api|app|access|private|secret|master|account|encryption|signing|license)key"
     r"|(?:require|root|db|pg|admin|user|store|key)?(?:pass|pwd)|passwords|credentials|creds|pw|salt|cookie|masterauth"
-    r"|authorization|sig|signature"
+    r"|authorization|sig|signature|psk|psw"
 )
 _MAY_BE_CREDENTIAL = re.compile(r"auth|secrets|keys|keystore|jwt|hmac|pat")
 _DESCRIBES = re.compile(
@@ -40,7 +41,7 @@ _DESCRIBES = re.compile(
 )
 """The last words of names that say where or how a credential is used. They include those that name a host."""
 _NO_CREDENTIAL = re.compile(
-    r"(?:no|use|ask|skip|allow|enable|disable) .*|.*(?:proxy|grpc|cgi|wsgi|memcached) pass|(?:old)?pwd|key"
+    r"(?:no|use|ask|skip|allow|enable|disable) .*|.*(?:proxy|grpc|cgi|wsgi|memcached) pass|key"
     r"|.*(?:public|topology|label|annotation|taint|sort|partition|routing|primary|cache) key"
 )
 """Switches, the directives with which nginx names a host, and the keys that unlock nothing."""
@@ -98,7 +99,7 @@ _UNNAMED = tuple(
             r"""(?i)\bauthorization: *\w+ +([^\s"']+)""",
             r"PRIVATE KEY(?: BLOCK)?-----([^-]+)",
             r"(\$(?:2[aby]|apr1|[156]|argon2\w+)\$[\w./$=,+]{20,})",  # the hash of a password
-            r"hooks\.slack\.com/services/([\w/]+)",
+            r"(?:hooks\.slack\.com/services/|discord(?:app)?\.com/api/webhooks/)([\w/-]+)",
             r"\b((?:gh[opsu]_|github_pat_|glpat-|xox[abp]-|[sr]k_live_|AKIA|AIza|eyJ)[\w.-]{16,})",  # well-known tokens
         ),
     )
@@ -168,6 +169,8 @@ def _in_value(name: str, value: str, start: int, objects: Collection[str]) -> It
     """The value, if its name makes it a credential. start: its position in the text."""
     hint, word = hint_of(name), value.strip()
     if hint is Hint.NONE or _SWITCH.fullmatch(word) or _PATH.fullmatch(word):
+        return
+    if name == "PWD" and word.startswith("/"):  # the folder of a shell; in a connection string, it is the password
         return
     if hint is Hint.WEAK and (word in objects or _ADDRESS.fullmatch(word) or _URL.match(word) or len(word.split()) > 1):
         return

@@ -43,7 +43,7 @@ def masked(value: Any) -> Any:
 
 NAMES = (
     "DB_PASSWORD PGPASSWORD MYSQL_PWD RABBITMQ_DEFAULT_PASS API_KEY apiKey GITHUB_TOKEN AWS_SECRET_ACCESS_KEY "
-    "SECRET_KEY_BASE PASSWORD_ADMIN BASIC_AUTH spring.datasource.password ENCRYPTION_KEY"
+    "SECRET_KEY_BASE PASSWORD_ADMIN BASIC_AUTH spring.datasource.password ENCRYPTION_KEY ENCRYPTIONKEY WIFI_PSK"
 )
 WITH_ONE = [
     *(variable(name, "PLANTED") for name in NAMES.split()),
@@ -59,6 +59,8 @@ WITH_ONE = [
             "jdbc:oracle:thin:app/PLANTED@oracle:1521/shop",
             "Server=mssql,1433;User Id=sa;Password=PLANTED;Initial Catalog=shop",
             "Password=PLANTED;Server=mssql",
+            "Server=mysql;Uid=app;Pwd=PLANTED;Database=shop",
+            "Driver=x;Server=mssql;UID=sa;PWD=PLANTED",
             "host=postgres port=5432 password=PLANTED dbname=shop",
             "redis:6379,password=PLANTED,ssl=false",
             "app:PLANTED@tcp(mysql:3306)/shop",
@@ -94,6 +96,7 @@ WITH_ONE = [
     entry("redis.conf", "port 6379\nrequirepass PLANTED\nreplicaof redis 6379\n"),
     entry("credentials", "[default]\nendpoint = http://minio:9000\naws_secret_access_key = PLANTED\n"),
     entry("init.sql", "CREATE USER app WITH PASSWORD 'PLANTED';"),
+    entry("init.js", 'db.createUser({user: "app", pwd: "PLANTED"})'),
     entry(".pgpass", "postgres:5432:*:app:PLANTED\n"),
     entry("server.pem", "-----BEGIN RSA PRIVATE KEY-----\nPLANTED\n-----END RSA PRIVATE KEY-----\n"),
     {"spec": {"datasource": {"url": "postgres:5432", "password": "PLANTED"}}},
@@ -112,6 +115,7 @@ WITHOUT_ANY = [
     variable("VOTERS", "0@kafka-0.kafka:9093,1@kafka-1.kafka:9093"),
     variable("IMAGE", "app:1.2@sha256:0123456789abcdef"),
     variable("PORT", "8080"),
+    variable("PWD", "/app"),
     arguments("certgen", "--secret=webhook-cert", "--secret-name", "other"),
     arguments("mongod", "--auth", "--port", "27017"),
     arguments("psql", "--no-password", "postgres"),
@@ -135,6 +139,12 @@ def test_only_the_credential_is_masked(password: str) -> None:
         written = json.loads(json.dumps(each).replace("PLANTED", password))
 
         assert NUMBERED_MASK.sub("PLANTED", json.dumps(masked(written))) == json.dumps(each)
+
+
+def test_the_address_of_a_webhook_of_a_chat_is_a_credential() -> None:
+    """Whoever knows its path can post there."""
+    for start in ("https://hooks.slack.com/services/", "https://discord.com/api/webhooks/"):
+        assert masked(variable("URL", f"{start}1/a-b")) == variable("URL", f"{start}masked-credential-1")
 
 
 def test_other_settings_stay() -> None:
