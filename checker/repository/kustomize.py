@@ -55,6 +55,8 @@ _MALFORMED = re.compile(r"already registered id|missing (kind|metadata)|invalid 
 _REFUSED_KEY = re.compile(r"already defined at line|duplicate merge key|unsupported type: map")
 _NO_FOLDER = re.compile(r"': (?:must build at directory|got file ).*")
 """After a file has failed, kustomize tries it as a folder, and ends its message with that."""
+_FIRST = {"StorageClass": 0, "PersistentVolume": 1}
+"""kustomize, Flux and Argo CD apply these before claims, by name. Source: kustomize, kyaml/resid/gvk.go (orderFirst)"""
 _MOVED = ".clusterproof"
 _LOCAL_CONFIG = "config.kubernetes.io/local-config"
 
@@ -143,6 +145,8 @@ def _read_without_kustomize(workspace: Workspace, tree: list[Kustomization], int
             into.resources += workspace.resources(file)
         except ManifestError as error:
             into.errors.append(error)
+    if any(each.kind == "PersistentVolume" for each in into.resources):  # the order decides which one a claim gets
+        into.resources.sort(key=lambda e: (_FIRST[e.kind], e.name) if e.kind in _FIRST else (len(_FIRST), ""))
 
 
 @define

@@ -1,5 +1,7 @@
 """A claim that cannot be bound fails a check with advice that mends it, and a pass names what it rests on."""
 
+from pathlib import Path
+
 import pytest
 from support.harness.commands import run_on
 from support.kubernetes.builder import default_class, mounts, with_metadata, workload
@@ -140,6 +142,17 @@ def test_a_claim_gets_the_smallest_volume_that_has_arrived():
 
     assert run_on(PROVE, volume("large", **LARGE), volume(), small, large, *users).code == 0
     assert run_on(PROVE, volume("large", **LARGE), small, volume(), large, *users).code == 1
+
+
+def test_a_kustomization_applies_its_volumes_first():
+    """So the order in its files does not matter, even if it only lists them."""
+    *users, small, _ = two_users("")
+    objects = volume("large", **LARGE), small, volume(), one_node_claim("db", "", **WANTS_MUCH), *users
+    assert run_on(PROVE, *objects).code == 1
+
+    Path("kustomization.yaml").write_text("resources: [app.yaml]", encoding="utf-8")
+
+    assert run_on(f"{PROVE} -k .").code == 0
 
 
 def test_a_claim_without_a_class_does_not_wait_for_its_pod():
