@@ -190,7 +190,7 @@ class LimitKind(Enum):
         "a fault that you have written or named, and that never changes the state in the search.",
         (
             "the fault {detail} never changes the state, so nothing is proved about it. "
-            "Check its conditions and its assignments. If it can rightly do nothing here, give it the budget 0"
+            "Check that the system has what the fault needs. If it can rightly do nothing here, give it the budget 0"
         ),
     )
     SPARE_WORKERS = (

@@ -35,7 +35,7 @@ def without_empty_proofs(
     chosen = {dashed(each.name): budget for each, budget in system.budgets.items() if _is_chosen(each, system)}
     chosen |= {dashed(name): budget for name, budget in (asked or {}).items()}
     if result.exhaustive:
-        names = dict.fromkeys(dashed(each.rpartition(".")[2]) for each in result.never_struck)
+        names = dict.fromkeys(dashed(each.rpartition(".")[2]) for each in result.idle_faults)
         result = _with_idle_faults(result, [name for name in names if chosen.get(name, 0) != 0])
     return result if 0 in chosen.values() else _with_vacuous_responses(result, system)
 

@@ -232,6 +232,8 @@ class CheckResult(Displayed):
     """The actions that never changed a state."""
     never_struck: tuple[str, ...] = ()
     """The faults that never changed a state."""
+    idle_faults: tuple[str, ...] = ()
+    """The same, and also the built-in faults that have a budget and no object to strike."""
     marks: tuple[str, ...] = ()
     marks_missing: tuple[str, ...] = ()
     """The `cover` marks that were never reached."""

@@ -94,6 +94,11 @@ def test_the_advice_for_a_pending_claim_mends_it(flawed, advice, mended):
         ([volume(), named(None)], "no default StorageClass for", [volume(), named()]),
         ([volume(), one_node_claim()], "no default StorageClass for", [volume(claimRef=OWN), one_node_claim()]),
         ([volume("store", "own"), named(None)], "class as the default for", [volume("store", "own"), named("own")]),
+        (
+            [volume(storage_class="own"), one_node_claim(storage_class="own", **WANTS_MUCH)],
+            "a new volume for",
+            [volume(storage_class="own", **LARGE), one_node_claim(storage_class="own", **WANTS_MUCH)],
+        ),
         ([named()], "an existing PersistentVolume for", [volume(), named()]),
         (
             [one_node_claim(storage_class="", selector=SELECTOR)],
@@ -107,6 +112,17 @@ def test_a_pass_names_what_its_binding_rests_on(guessed, assumption, stated):
     found = [run_on(PROVE, *each, WEB) for each in (guessed, stated)]
 
     assert [(each.code, assumption in each.screen) for each in found] == [(0, True), (0, False)]
+
+
+@pytest.mark.parametrize("name", ["", "own"])
+def test_two_claims_of_one_pod_need_two_volumes(name):
+    """The smaller claim fits both volumes, but leaves the large one to the other claim."""
+    claims = one_node_claim("data", name), one_node_claim("logs", name, **WANTS_MUCH)
+    volumes = [{"name": each, "persistentVolumeClaim": {"claimName": each}} for each in ("data", "logs")]
+    web, large = workload(pod={"volumes": volumes}, **RECREATE), volume("large", name, **LARGE)
+
+    assert run_on(PROVE, large, *claims, web).code == 1
+    assert run_on(PROVE, large, volume("small", name), *claims, web).code == 0
 
 
 def test_a_volume_may_be_reserved_in_the_namespace_that_a_deployment_chooses():

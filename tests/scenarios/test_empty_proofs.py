@@ -132,6 +132,15 @@ def test_an_idle_fault_voids_the_cells_of_events(pods, verdict):
 
 
 @pytest.mark.slow
+@pytest.mark.parametrize(("inits", "verdict"), [(["setup"], Verdict.PROVED), ([], Verdict.UNDETERMINED)])
+def test_a_named_fault_needs_an_object(inits, verdict):
+    """Without an init container, none can fail."""
+    web = workload("web", replicas=1, pod={"initContainers": [{"name": each, "image": "app"} for each in inits]})
+    system = system_from(manifests=web, events=["rollout"], faults={"fail-init-container": 1})
+    assert check_system(system).verdict is verdict
+
+
+@pytest.mark.slow
 def test_the_default_faults_of_a_cluster_excuse_no_given():
     """Most faults of a cluster have the budget 0, but not because the user has said so."""
 

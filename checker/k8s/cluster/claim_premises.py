@@ -17,6 +17,10 @@ _SENTENCES = {
         "A claim of {names} names no class, so the default StorageClass is assumed to be that of its PersistentVolume. "
         "To get that volume in every cluster, give the claim the same storageClassName."
     ),
+    Premise.CLASS_PROVISIONS: (
+        "A claim of {names} fits no PersistentVolume of its class, so that class is assumed to provision a new one. "
+        "If it does not, add the StorageClass with the provisioner kubernetes.io/no-provisioner."
+    ),
     Premise.VOLUME_IS_SUPPLIED: (
         "The PersistentVolume that a claim of {names} names or selects is in no manifest, and is assumed to exist."
     ),
@@ -24,6 +28,7 @@ _SENTENCES = {
 _SHORT_FORMS = {
     Premise.NO_DEFAULT_CLASS: "no default StorageClass for {names}",
     Premise.DEFAULT_CLASS_FITS: "the volume's class as the default for {names}",
+    Premise.CLASS_PROVISIONS: "a new volume for {names}, whose claim fits no PersistentVolume",
     Premise.VOLUME_IS_SUPPLIED: "an existing PersistentVolume for {names}",
 }
 

@@ -50,6 +50,8 @@ class Premise(Enum):
     """The claim names no class, and is assumed to get none."""
     DEFAULT_CLASS_FITS = auto()
     """The claim names no class, and the default class is assumed to be that of its volume."""
+    CLASS_PROVISIONS = auto()
+    """No PersistentVolume of the claim's class fits it, and that class is assumed to make a new one."""
     VOLUME_IS_SUPPLIED = auto()
     """An administrator is assumed to supply the volume that the claim names or selects."""
 
@@ -114,6 +116,8 @@ class Binder:
             return found
         if not found.choices and (claim.volume_name or has_selector(claim)):
             return self._with_unknown_help(found)
+        if found.choices.keys() == {NEW_VOLUME} and found.storage_class is None and self._has_spare_volume(claim):
+            return evolve(found, premise=Premise.CLASS_PROVISIONS)
         is_open = self._has_unknown_class(claim) and not claim.gets_default_class
         is_free = any(self.volumes[name].claim is None for name in found.choices if name != NEW_VOLUME)
         return evolve(found, premise=Premise.NO_DEFAULT_CLASS) if is_open and is_free else found
@@ -126,6 +130,11 @@ class Binder:
         if claim.volume_name and self._precedes_default_class(claim):
             return found or _misfits(claim, volume, "")  # it must fit in either order, because it keeps its class
         return found
+
+    def _has_spare_volume(self, claim: PersistentVolumeClaim) -> bool:
+        """Whether the named class of a claim has a volume that is not meant for another claim of the manifests."""
+        spare = (e for e in self.volumes.values() if e.claim not in self.claims or e.claim == _identity(claim))
+        return bool(claim.storage_class) and any(each.storage_class == claim.storage_class for each in spare)
 
     def _precedes_default_class(self, claim: PersistentVolumeClaim) -> bool:
         is_admitted = claim.storage_class is not None or claim.is_stored
