@@ -17,7 +17,7 @@ from clusterproof.checker.explore.exploration import Exploration
 from clusterproof.checker.explore.findings import Finding, Key, key_of
 from clusterproof.checker.explore.tally import Tally
 from clusterproof.checker.results.coverage import PROVES_NOTHING, Coverage
-from clusterproof.checker.results.reasons import NEVER_GIVEN, joined_reasons
+from clusterproof.checker.results.reasons import NOT_GIVEN_IN_RUNS, joined_reasons
 from clusterproof.checker.results.result import CheckResult, PropertyResult, unless_voided
 from clusterproof.checker.results.result import Exploration as Explored
 from clusterproof.checker.results.stop_reason import StopReason, quoting
@@ -145,7 +145,7 @@ def _result(exploration: Exploration, key: Key, statuses: Sequence[PropertyStatu
     if not claims and not watches_given(instance):
         return result_for(instance, None, "made no claim in these runs")
     if exploration.chosen is not None and instance.prop.name in _never_given(exploration):
-        return result_for(instance, None, f"{NEVER_GIVEN} in these runs")
+        return result_for(instance, None, NOT_GIVEN_IN_RUNS)
     return result_for(instance, Verdict.UNDETERMINED, _no_counterexample(exploration))
 
 

@@ -7,9 +7,9 @@ By default, only the former are a deadlock. To see whom a process holds up, a tr
 from __future__ import annotations
 
 from collections import Counter
-from collections.abc import Callable, Iterator, Mapping, Sequence
+from collections.abc import Callable, Iterable, Iterator, Mapping, Sequence
 from functools import cached_property
-from typing import TYPE_CHECKING, Any
+from typing import Any, Protocol
 
 from attrs import Factory
 
@@ -17,10 +17,11 @@ from clusterproof.components import unbounded
 from clusterproof.data_classes import define
 from clusterproof.errors import SpecError, UserCodeError
 from clusterproof.processes.process import Process
-from clusterproof.runtime.instances import Instance
-
-if TYPE_CHECKING:
-    from clusterproof.runtime.compiled import Compiled
+from clusterproof.runtime.evaluation import Evaluation, Evaluator
+from clusterproof.runtime.instances import Instance, Step
+from clusterproof.runtime.outcomes import ActionOutcome
+from clusterproof.runtime.schema import Schema
+from clusterproof.system import System
 
 MAX_STATES = 40
 """How far a trial goes."""
@@ -32,18 +33,39 @@ MAX_FORCED_RUNS = 100
 """How many numbers of a wide range each of its steps tries."""
 
 
+class Prepared(Protocol):
+    """What this module needs of a `Compiled`, which imports it."""
+
+    system: System[Any]
+    schema: Schema
+    evaluator: Evaluator
+    instances: tuple[Instance, ...]
+
+    def initial_rows(self) -> list[str]:
+        """The rows to start from."""
+
+    def rows_of(self, states: Iterable[Any]) -> list[str]:
+        """The rows for these states, with full budgets."""
+
+    def evaluate(self, row: str, instance: Instance) -> Evaluation:
+        """The outcomes of an instance."""
+
+    def step(self, row: str, instance: Instance, outcome: ActionOutcome) -> Step | None:
+        """The step for one outcome."""
+
+
 @define(eq=False, slots=False)
 class CircularWaits:
     """Judges the states of one system in which only faults can happen."""
 
-    compiled: Compiled
-    copy: Callable[[], Compiled]
+    compiled: Prepared
+    copy: Callable[[], Prepared]
     """Prepares the system once more. The trial runs reach impossible states, which must leave no trace in a search."""
     _at_rest: Counter[tuple[Instance, ...]] = Factory(Counter)
     _deadlocked: set[tuple[Instance, ...]] = Factory(set)
 
     @cached_property
-    def _trials(self) -> Compiled:
+    def _trials(self) -> Prepared:
         return self.copy()
 
     @cached_property
@@ -129,14 +151,14 @@ class CircularWaits:
         return [each.row for each in found if each is not None and each.row != row]
 
 
-def _process_steps(compiled: Compiled) -> Iterator[Instance]:
+def _process_steps(compiled: Prepared) -> Iterator[Instance]:
     """The steps of all labels of all processes, without their faults."""
     for instance in compiled.instances:
         if (action := instance.action) is not None and isinstance(action.component, Process) and action.place:
             yield instance
 
 
-def next_steps(compiled: Compiled, row: str) -> Iterator[Instance]:
+def next_steps(compiled: Prepared, row: str) -> Iterator[Instance]:
     """The next step of each process that has not ended."""
     state = compiled.schema.state(row)
     return (each for each in _process_steps(compiled) if _process_of(each).at(state, *each.arguments) == each.name)

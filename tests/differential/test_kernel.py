@@ -121,7 +121,7 @@ def test_the_verdicts_are_the_same() -> None:
                 for name, verdict in verdicts_of(system, engine=engine).items():
                     assert (verdict is not Verdict.REFUTED) == holds[name], (seed, engine, name)
                     seen.add((name, verdict))
-    assert len({each for each in seen if each[1] is not None}) == 2 * 8
+    assert len({each for each in seen if each[1] in (Verdict.PROVED, Verdict.REFUTED)}) == 2 * 8
 
 
 def test_every_counterexample_is_confirmed(monkeypatch: pytest.MonkeyPatch) -> None:

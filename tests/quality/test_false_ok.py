@@ -377,7 +377,7 @@ def test_contradictions_are_not_both_proved(name: str):
             ("settles-low", "low-rises"),
         ):
             assert (said[one], said[other]) != (PROVED, PROVED)
-        if result.exhaustive:
+        if result.exhaustive and not any(one.is_voided for one in result.properties):  # as by an idle fault
             assert {said["never-so"], said["possibly-not"]} == {PROVED, REFUTED}
 
     ask()

@@ -130,6 +130,7 @@ def test_the_answer_survives_an_unfinished_plan(tmp_path, monkeypatch, error, si
     monkeypatch.setattr(planning, "planned_group", raising(error))
 
     for options in ([], ["--part=2/2"], ["-v", f"--html={tmp_path / 'report.html'}"]):
+        (tmp_path / "result.json").unlink(missing_ok=True)  # an interrupted run would keep it
         found = checked(tmp_path, [*workers(size, size), *FOUR], LOST, *options)
 
         assert (found.code, [*losses(found)]) == (code, ["n1", "n2"])

@@ -141,7 +141,7 @@ def test_a_stated_default_class_keeps_a_claim_from_its_named_volume():
 
 
 def test_a_dump_shows_that_a_named_volume_is_missing():
-    """It lists all PersistentVolumes. The uid in the claimRef of a stored volume is that of its stored claim."""
+    """It lists all PersistentVolumes, and the uid in the claimRef of such a volume is that of its stored claim."""
 
     def dump(name):
         objects = volume(name, claimRef=OWN | {"uid": "1"}), named(), WEB

@@ -24,7 +24,7 @@ UNCOVERED = "this check does not cover the limit on pods with scopes"
 
 @pytest.mark.parametrize(("command", "cured"), [("prove", CURED), (f"{EXPLORE} --examples=3", "found no violation")])
 def test_a_fix_that_hangs_the_rollout_is_no_cure(command: str, cured: str) -> None:
-    """Without room for a surge, the old pods answer forever. With a third worker, the same fix works."""
+    """Without room for a surge, the old pods answer forever, but with a third worker, the same fix works."""
     words = f"{command} --event=rollout {AVAILABLE} --try-fixes=on"
     full, spare = (run_on(f"{words} --workers={n}", workload(pod=apart(), **STOPS_FIRST), service()) for n in (2, 3))
 

@@ -62,7 +62,7 @@ def test_every_output_proves_a_healthy_workload(monkeypatch: pytest.MonkeyPatch)
 
 @pytest.mark.slow
 def test_only_the_workload_with_a_new_error_loses_its_proof() -> None:
-    """The proof returns when the user accepts the error. Without events, any proof may be about that workload."""
+    """The proof returns when the user accepts the error, and without events, any proof may be about that workload."""
     assert "Deployment/web see error Deployment/cart PROVED" in run_on(CRASH, INVALID, workload("cart")).screen
     assert "Deployment/web PROVED" in run_on(f"{CRASH} --accept=invalid-field", INVALID).screen
     assert ["PROVED" in run_on("prove --fault=crash-container=0", e).out for e in (INVALID, workload())] == [
@@ -97,7 +97,7 @@ def test_a_service_is_not_proved_if_the_change_takes_it_down(port: int, code: in
 
 @pytest.mark.slow
 def test_a_mistake_and_its_counterexample_are_one_error() -> None:
-    """The mistake names the Service, and the counterexample its workload. The change repeats neither."""
+    """The mistake names the Service, and the counterexample its workload, and the change repeats neither."""
     Path("old.yaml").write_text(as_text(workload(), service()))
     ran = run_on(f"{AVAILABLE} --from=old.yaml", workload(), service("web", {"app": "wbe"}))
 
@@ -106,7 +106,7 @@ def test_a_mistake_and_its_counterexample_are_one_error() -> None:
 
 @pytest.mark.slow
 def test_a_blocked_drain_is_one_error_until_it_is_accepted() -> None:
-    """The CronJob lacks a verdict only because of that drain. After the acceptance, that must fail the run."""
+    """The CronJob lacks a verdict only because of that drain, which must fail the run after the acceptance."""
     refresh: Any = cron_job(job("refresh"), "* * * * *", concurrencyPolicy="Forbid")
     refresh["spec"]["jobTemplate"]["spec"]["template"]["metadata"] = {"labels": {"app": "web"}}
     objects = workload(selector={"app": "web", "part": "a"}), refresh, budget(maxUnavailable="50%")

@@ -337,7 +337,7 @@ def test_init_with_fetch_counts_the_remote_workloads(server):
 @needs_helm
 @needs_kustomize
 def test_a_source_that_only_needs_fetch_is_not_broken(server):
-    """It stays in the file. A fork cannot download it, and gets the answer that `prove` gave without the file."""
+    """It stays in the file, and a fork that cannot download it gets the answer that `prove` gave without the file."""
     publish(server)
     item = {"name": "db", "repo": server.url, "version": "1.0.0", "releaseName": "a"}
     item["valuesInline"] = {"web": {"replicas": 2}, "needed": 1}

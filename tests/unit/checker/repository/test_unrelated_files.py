@@ -95,7 +95,7 @@ def test_init_leaves_out_the_routes_of_other_environments():
 @needs_helm
 @pytest.mark.parametrize(("folder", "is_read"), [("templates/web", True), ("deploy", False)])
 def test_a_file_among_the_templates_overrides_no_values(folder, is_read):
-    """In another folder it may, although .helmignore lists it. Values beside Chart.yaml are named."""
+    """In another folder it may, although .helmignore lists it, and values beside Chart.yaml are named."""
     more = {f"{folder}/values.part.yaml": "web: {replicas: 3}", "values.large.yaml": "web: {replicas: 5}"}
     write(chart(".") | more | {".helmignore": f"{folder}/values.part.yaml"})
     found = deployed()
