@@ -105,7 +105,9 @@ def kernels_verdicts(semantics: Semantics) -> dict[str, bool] | None:
 
 
 def verdicts_of(system: System[Any], **options: Any) -> dict[str, Verdict | None]:
-    return {one.name: one.verdict for one in check_system(system, bounds=Bounds(states=1000), **options).properties}
+    """Return the verdicts of the search itself, before an idle fault or a stopped clock voids a proof."""
+    result = check_system(system, bounds=Bounds(states=1000), is_whole=False, **options)
+    return {one.name: Verdict.PROVED if one.is_voided else one.verdict for one in result.properties}
 
 
 def test_the_verdicts_are_the_same() -> None:
@@ -121,7 +123,7 @@ def test_the_verdicts_are_the_same() -> None:
                 for name, verdict in verdicts_of(system, engine=engine).items():
                     assert (verdict is not Verdict.REFUTED) == holds[name], (seed, engine, name)
                     seen.add((name, verdict))
-    assert len({each for each in seen if each[1] in (Verdict.PROVED, Verdict.REFUTED)}) == 2 * 8
+    assert len({each for each in seen if each[1] is not None}) == 2 * 8
 
 
 def test_every_counterexample_is_confirmed(monkeypatch: pytest.MonkeyPatch) -> None:

@@ -367,7 +367,7 @@ def test_contradictions_are_not_both_proved(name: str):
     def ask(plan: Any) -> None:
         system = system_of(plan)
         system.properties = CONTRADICTIONS
-        result = check_system(system, engine=name, bounds=Bounds(states=100), audit=False)
+        result = check_system(system, engine=name, bounds=Bounds(states=100), audit=False, is_whole=False)
         said = {one.name: one.verdict for one in result.properties}
         met.update(said.items())
         for one, other in (
@@ -377,7 +377,7 @@ def test_contradictions_are_not_both_proved(name: str):
             ("settles-low", "low-rises"),
         ):
             assert (said[one], said[other]) != (PROVED, PROVED)
-        if result.exhaustive and not any(one.is_voided for one in result.properties):  # as by an idle fault
+        if result.exhaustive:
             assert {said["never-so"], said["possibly-not"]} == {PROVED, REFUTED}
 
     ask()
