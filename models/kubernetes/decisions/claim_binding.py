@@ -116,7 +116,7 @@ class Binder:
             return found
         if not found.choices and (claim.volume_name or has_selector(claim)):
             return self._with_unknown_help(found)
-        if found.choices.keys() == {NEW_VOLUME} and found.storage_class is None and self._has_spare_volume(claim):
+        if [*found.choices] == [NEW_VOLUME] and found.storage_class is None and self._has_spare_volume(claim):
             return evolve(found, premise=Premise.CLASS_PROVISIONS)
         is_open = self._has_unknown_class(claim) and not claim.gets_default_class
         is_free = any(self.volumes[name].claim is None for name in found.choices if name != NEW_VOLUME)
