@@ -47,9 +47,10 @@ def result_of(exploration: Exploration, *, profile_name: str) -> CheckResult:
         for instance in exploration.context(scope).compiled.instances:
             if (name := f"{instance.component}.{instance.name}") in taken:
                 taken[name] += tally.taken[instance.number]
-    results = _results(exploration)
+    never_given = _never_given(exploration)
+    results = _results(exploration, never_given)
     mistakes = [*likely_mistakes(first), *unchecked_warnings(first.system, results)]
-    mistakes += _untested_warnings(exploration, results)
+    mistakes += _untested_warnings(never_given, results)
     return CheckResult(
         engine="explore",
         timing=first.system.timing,
@@ -82,13 +83,12 @@ def _never_given(exploration: Exploration) -> set[str]:
     return {each.instance.prop.name for each in watched} - {each.instance.prop.name for each in statuses if each.claims}
 
 
-def _untested_warnings(exploration: Exploration, results: Sequence[PropertyResult]) -> list[str]:
+def _untested_warnings(never_given: set[str], results: Sequence[PropertyResult]) -> list[str]:
     """A warning for each such response. Another walk might test it, so it fails a search only if it is named."""
-    untested = _never_given(exploration)
     return [
         f"{each.name} was not tested: `given` was never true in these random runs; `check` tells whether it can be"
         for each in results
-        if each.name in untested and each.found_nothing
+        if each.name in never_given and each.found_nothing
     ]
 
 
@@ -107,10 +107,12 @@ def _explored(tally: Tally, cut: StopReason | None) -> Explored:
 # ---------------------------------------------------------------- verdicts
 
 
-def _results(exploration: Exploration) -> list[PropertyResult]:
+def _results(exploration: Exploration, never_given: set[str]) -> list[PropertyResult]:
     """A result for each property and object: first those of the first scope, then those that only exist in others."""
     obligations = Obligations.of(exploration.context(0).compiled, exploration.chosen)
-    found = {key: _result(exploration, key, statuses) for key, statuses in exploration.findings.statuses.items()}
+    found = {
+        key: _result(exploration, key, statuses, never_given) for key, statuses in exploration.findings.statuses.items()
+    }
     if not found and exploration.error:  # with a property, the property reports it
         return [PropertyResult(name="actions", verdict=Verdict.ERROR, reason=exploration.error)]
     first = {key_of(each): each for each in obligations.listed}
@@ -124,7 +126,9 @@ def _results(exploration: Exploration) -> list[PropertyResult]:
     return list(obligations.results(lambda each: found.get(key_of(each))).values())
 
 
-def _result(exploration: Exploration, key: Key, statuses: Sequence[PropertyStatus]) -> PropertyResult:
+def _result(
+    exploration: Exploration, key: Key, statuses: Sequence[PropertyStatus], never_given: set[str]
+) -> PropertyResult:
     instance = statuses[0].instance
     found = exploration.findings.of(key)
     if key in exploration.findings.errors:
@@ -144,7 +148,7 @@ def _result(exploration: Exploration, key: Key, statuses: Sequence[PropertyStatu
         return result_for(instance, Verdict.ERROR, exploration.error)
     if not claims and not watches_given(instance):
         return result_for(instance, None, "made no claim in these runs")
-    if exploration.chosen is not None and instance.prop.name in _never_given(exploration):
+    if exploration.chosen is not None and instance.prop.name in never_given:
         return result_for(instance, None, NOT_GIVEN_IN_RUNS)
     return result_for(instance, Verdict.UNDETERMINED, _no_counterexample(exploration))
 
@@ -192,8 +196,8 @@ def _coverage(
         if not status.instance.is_incidental
         for claim in status.claims
     }
-    names_with_claims = {key[0] for key, _ in claims}
-    silent = [key[0] for key in exploration.findings.statuses if key[0] not in {*names_with_claims, NO_DEADLOCK.name}]
+    names_with_claims = {NO_DEADLOCK.name, *(key[0] for key, _ in claims)}
+    silent = [key[0] for key in exploration.findings.statuses if key[0] not in names_with_claims]
     return Coverage(
         seed=exploration.seed,
         profile=profile_name,
