@@ -44,7 +44,10 @@ class Explorer(LocalServer):
         self.lock = Lock()
         data = {"token": self.token, "title": session.subject.title, "command": command}
         self.page = html(
-            f"clusterproof explorer: {session.subject.title}", data, ("view.js", "explorer.js"), connect=True
+            f"clusterproof explorer: {session.subject.title}",
+            data,
+            ("view.js", "explorer_controls.js", "explorer.js"),
+            connect=True,
         )
 
     def address_of(self, choices: Choices) -> str:
