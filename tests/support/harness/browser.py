@@ -1,4 +1,7 @@
-"""Opens pages in a real browser, if Chromium is on the PATH."""
+"""Drives pages in headless Chromium. A test takes the fixture `open_page`, and is marked `slow`.
+
+Wait for a condition, with Playwright's locators or `settled`, and never for a time: the machine may be busy.
+"""
 
 from __future__ import annotations
 
@@ -6,13 +9,19 @@ import os
 import re
 import shutil
 import subprocess
+import sys
+from collections.abc import Iterator
+from contextlib import contextmanager
 from pathlib import Path
+from typing import TYPE_CHECKING, Literal
 
 import pytest
 
+if TYPE_CHECKING:
+    from playwright.sync_api import Browser, Page
+
 CHROMIUM = next(filter(None, map(shutil.which, ("chromium", "chromium-browser", "google-chrome"))), None)
 QUIET = (
-    "--headless",
     "--disable-gpu",
     "--disable-quic",
     "--no-first-run",
@@ -20,8 +29,75 @@ QUIET = (
     "--disable-component-update",
     "--disable-sync",
 )
-WAIT = ("--virtual-time-budget=10000",)
-"""Time for the page to finish its requests."""
+PATIENCE_MS = 120_000
+"""Only a failing test waits so long."""
+
+
+@pytest.fixture(scope="module")
+def chromium() -> Iterator[Browser]:
+    """Return one browser for a module. No longer, because asyncio.run fails while Playwright's event loop runs."""
+    if CHROMIUM is None:
+        pytest.skip("there is no Chromium on the PATH")
+    api = pytest.importorskip("playwright.sync_api", reason="playwright comes with the extra `dev`")
+    api.expect.set_options(timeout=PATIENCE_MS)
+    with api.sync_playwright() as playwright:
+        browser = playwright.chromium.launch(executable_path=CHROMIUM, args=QUIET, timeout=PATIENCE_MS)
+        yield browser
+        browser.close()
+
+
+class PageOpener:
+    """Opens pages that share nothing, and collects their JavaScript errors."""
+
+    def __init__(self, browser: Browser) -> None:
+        self.browser = browser
+        self.errors: list[str] = []
+
+    def __call__(
+        self, address: str | Path, *, width: int = 1280, height: int = 800, scheme: Literal["light", "dark"] = "light"
+    ) -> Page:
+        """Return a new page that has drawn an address or a file."""
+        context = self.browser.new_context(viewport={"width": width, "height": height}, color_scheme=scheme)
+        context.set_default_timeout(PATIENCE_MS)
+        context.on("weberror", lambda failure: self.errors.append(failure.error.stack or failure.error.message))
+        page = context.new_page()
+        page.goto(address.as_uri() if isinstance(address, Path) else address)
+        return settled(page)
+
+
+@pytest.fixture
+def open_page(chromium: Browser) -> Iterator[PageOpener]:
+    """Return the function that opens a page. Any JavaScript error on such a page fails the test."""
+    opener = PageOpener(chromium)
+    yield opener
+    for context in chromium.contexts:
+        context.close()
+    assert not opener.errors, "\n".join(opener.errors)
+
+
+def settled(page: Page) -> Page:
+    """Return the page when it has handled the events so far, and has drawn the answers of its server."""
+    page.evaluate("new Promise((done) => requestAnimationFrame(() => setTimeout(done)))")
+    page.locator("[aria-busy]").wait_for(state="detached")
+    return page
+
+
+def text_of(page: Page, selector: str = "body") -> str:
+    """Return the text that an element shows, in one line. The content of closed folds is not shown."""
+    return " ".join(page.locator(selector).inner_text().split())
+
+
+@contextmanager
+def served_explorer(*arguments: str, folder: Path) -> Iterator[str]:
+    """Run `clusterproof explorer` in a folder, on a free port of 127.0.0.1, and return the address that it prints."""
+    command = [sys.executable, "-m", "clusterproof", "explorer", *arguments, "--port", "0"]
+    with subprocess.Popen(command, cwd=folder, stdout=subprocess.PIPE, encoding="utf-8") as server:
+        try:
+            address = next(filter(None, (re.search(r"http://127\.0\.0\.1:\S+", line) for line in server.stdout)), None)
+            assert address, "the explorer has ended without printing its address"
+            yield address[0]
+        finally:
+            server.terminate()
 
 
 def shown(address: str, profile: Path) -> str:
@@ -29,7 +105,8 @@ def shown(address: str, profile: Path) -> str:
     if CHROMIUM is None:
         pytest.skip("there is no Chromium here")
     as_root = ["--no-sandbox"] if hasattr(os, "geteuid") and os.geteuid() == 0 else []
-    command = [CHROMIUM, *QUIET, *as_root, f"--user-data-dir={profile}", *WAIT, "--dump-dom", address]
+    flags = ["--headless", *QUIET, *as_root, f"--user-data-dir={profile}", "--virtual-time-budget=10000"]
+    command = [CHROMIUM, *flags, "--dump-dom", address]
     done = subprocess.run(command, capture_output=True, text=True, check=True, timeout=60)
     body = re.sub(r"<head.*?</head>|<script.*?</script>", "", done.stdout, flags=re.DOTALL)
     return " ".join(re.sub(r"<[^>]+>", " ", body).split())
