@@ -46,7 +46,7 @@ class Explorer(LocalServer):
         self.page = html(
             f"clusterproof explorer: {session.subject.title}",
             data,
-            ("view.js", "explorer_controls.js", "explorer.js"),
+            ("explorer.css", "explorer_controls.js", "explorer_properties.js", "explorer.js"),
             connect=True,
         )
 

@@ -1,12 +1,24 @@
-// The explorer: the story so far, the state and the properties. The controls are in explorer_controls.js.
+// The explorer's page: it asks the server where the choices lead, and shows the answer.
 
 const data = JSON.parse(document.getElementById("data").textContent);
-const STATES = { error: "bad", broken: "bad", reached: "good", "breaks later": "waiting", "not yet": "waiting", "true now": "", holds: "good" };
-const main = element("main", { class: "explorer", "aria-busy": true }), status = element("p", { class: "status", role: "status" });
-let view = null, answered = null, asked = 0;
+const main = element("main", { class: "explorer" });
+const status = element("p", { class: "status", role: "status" });
+const tools = element("div", { class: "tools" });
+const offered = element("div", { class: "pane offered", tabindex: 0, role: "group", "aria-label": "Possible steps" });
+const properties = element("section", { class: "properties", tabindex: -1, "aria-label": "Properties" });
+const told = new StoryView({ onmove: (step) => go(view.choices, step), menu: faultsOf, tools, beside: offered });
 
+/** The answer that is shown, and one that a control has received and is about to go to. */
+let view = null, answered = null;
+
+// ---------------------------------------------------------------- the server
+
+let unanswered = 0;
+
+/** The answer of the server. After a failure it is null, and the status line says why. */
 async function ask(question, body) {
-  main.setAttribute("aria-busy", "true");
+  unanswered += 1;
+  main.ariaBusy = true;
   try {
     const response = await fetch(question, {
       method: "POST", headers: { "Content-Type": "application/json", "X-Clusterproof-Token": data.token }, body: JSON.stringify(body),
@@ -19,84 +31,78 @@ async function ask(question, body) {
     status.textContent = error instanceof TypeError ? "The server does not answer: start clusterproof explorer again." : error.message;
     return null;
   } finally {
-    main.removeAttribute("aria-busy");
+    unanswered -= 1;
+    if (!unanswered) main.ariaBusy = null;
   }
 }
 
-// The address holds all choices and the step that is shown, so that "back", "reload" and bookmarks work.
+let latest = null, queue = Promise.resolve();
 
-const addressOf = (choices, at) => `#${choices.join(".")}@${at}`;
-
-async function followAddress() {
-  saves.replaceChildren();
-  const [choices, at] = location.hash.slice(1).split("@");
-  const numbers = choices ? choices.split(".").map(Number) : [0];
-  const known = answered;
+/** Asks for a view, and passes on the answer unless the user has moved on. A drag skips the steps that it has passed. */
+function load(choices, at, onanswer) {
+  const question = latest = { choices, at }, known = answered;
   answered = null;
-  if (known && location.hash === addressOf(known.choices, known.at)) show(known);
-  else {
-    const question = ++asked, found = await ask("/view", { choices: numbers, at: at === undefined ? numbers.length - 1 : Number(at) });
-    if (question === asked) show(found);  // answers to earlier questions may come late
-  }
+  queue = queue.then(async () => {
+    if (question !== latest) return;
+    const found = known ?? await ask("/view", question);
+    if (question === latest) onanswer(found);
+  }).catch(reportError);
 }
 
+// ---------------------------------------------------------------- the address
+// It holds all choices and the step that is shown, so that "back", "reload" and bookmarks work.
+
+/** Shows a step of some choices. Only other choices add to the history, so that "back" undoes an action. */
 function go(choices, at = choices.length - 1) {
-  location.hash = addressOf(choices, at);
-}
-
-// ---------------------------------------------------------------- the properties
-
-const SAYS = { broken: "False: ", "not yet": "Not yet true: " };
-
-/** The properties, the broken ones first. Others with the same name and state are one entry. */
-function propertyList() {
-  const entries = new Map();
-  view.properties.forEach((one, number) => {
-    const key = one.saved ? number : `${one.state} ${one.name}`;
-    (entries.get(key) || entries.set(key, []).get(key)).push(one);
+  load(choices, at, (found) => {
+    if (!found) return view && told.show(view.at);  // the story may be ahead of the server
+    history[same(choices, view?.choices) ? "replaceState" : "pushState"](null, "", `#${choices.join(".")}@${at}`);
+    show(found);
   });
-  const bad = view.properties.filter((one) => STATES[one.state] === "bad").length;
-  return element("section", { class: "properties" },
-    element("h2", null, bad ? `${bad} broken so far` : "No property is broken so far"),
-    element("ul", null, [...entries.values()].map(propertyEntry)));
 }
 
-function propertyEntry(same) {
-  const [one] = same, names = same.map((each) => each.object).filter(Boolean);
-  const text = !one.says ? one.doc
-    : `${SAYS[one.state] || ""}${one.says}${same.length === 1 && one.blamed.length ? ` (${one.blamed.join(", ")})` : ""}`;
-  return element("li", { class: STATES[one.state] },
-    element("span", { class: "really" }, one.state), " ", element("strong", null, one.name), " ",
-    element("small", null, names.length > 2 ? `${names.length} objects` : names.join(", ")),
-    element("p", null, text),
-    one.saved && one.at !== view.at && element("div", { class: "buttons" },
-      element("button", { type: "button", onclick: () => go(view.choices, one.at) }, `Show step ${one.at}`)));
+function followAddress() {
+  const [numbers, at] = location.hash.slice(1).split("@"), choices = numbers ? numbers.split(".").map(Number) : [0];
+  load(choices, at === undefined ? choices.length - 1 : Number(at), (found) => (found ? show(found) : showWrongAddress()));
 }
 
 // ---------------------------------------------------------------- the page
 
 function show(found) {
-  if (!found) return;
+  if (!view) main.replaceChildren(element("h2", { class: "unseen" }, "The steps so far"), told.view, properties);
   view = found;
-  const story = { frames: view.frames, picture: view.picture, facts: [], ending: "", replay: "", note: "" };
-  const { view: told, settle, focus } = storyView(story, view.at, (step) => { if (step !== view.at) go(view.choices, step); }, faultsOf);
-  const moment = told.querySelector(".moment"), scrolled = main.querySelector(".moment")?.scrollTop || 0;
-  moment.prepend(element("h2", { class: "unseen" }, "The steps so far"));
-  moment.querySelector(".controls").after(runButtons(), saves);
-  moment.append(...offers());
-  told.append(propertyList());
-  const active = main.contains(document.activeElement) && document.activeElement;
-  main.replaceChildren(told);
-  moment.scrollTop = scrolled;
-  settle();
-  if (active) {  // the same button again, so that the keyboard can go on
-    const again = active.matches("button") && [...main.querySelectorAll("button")].find((each) => each.textContent === active.textContent && !each.disabled);
-    if (again) again.focus({ preventScroll: true });
-    else focus();
-  }
+  saves.replaceChildren();
+  keepingPlace(() => {
+    redraw(tools, runButtons());
+    redraw(offered, offers());
+    redraw(properties, propertyList());
+    told.tell({ frames: view.frames, picture: view.picture }, view.at);  // last, because it scrolls within the room that is left
+  });
+}
+
+/** Scrolls a pane that the user has scrolled, so that the focused control stays under the pointer while things above it change. */
+function keepingPlace(change) {
+  const focused = document.activeElement, { top } = focused.getBoundingClientRect();
+  const pane = [focused.closest(".pane"), focused.closest(".panes")].find((each) => each?.scrollTop);
+  const isInView = pane && top >= pane.getBoundingClientRect().top && top < pane.getBoundingClientRect().bottom;
+  change();
+  const now = document.activeElement;
+  if (isInView && focused.dataset.key && now.dataset.key === focused.dataset.key) pane.scrollTop += now.getBoundingClientRect().top - top;
+}
+
+function showWrongAddress() {
+  view = null;
+  main.replaceChildren(element("section", { class: "lost", role: "alert" },
+    element("h2", null, "The steps in this address cannot be shown"), element("p", null, status.textContent),
+    element("button", { type: "button", onclick: () => go([0]) }, "Start again")));
+  status.textContent = "";
+  saves.replaceChildren();
 }
 
 document.body.classList.add("app");
-document.body.append(element("header", null, element("h1", null, data.title), element("code", null, data.command), status), main);
+document.body.append(
+  element("header", null, element("h1", null, data.title), element("code", null, data.command)),
+  main, element("footer", null, status, saves));
 addEventListener("hashchange", followAddress);
+addEventListener("keydown", (event) => view && told.press(event));
 followAddress();

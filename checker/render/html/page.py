@@ -26,6 +26,9 @@ MAX_CHARACTERS = 3_000_000
 LEFT_OUT = -1
 """Stands for a story that was left out to keep the file small."""
 
+_SHARED = ("page.css", "state.css", "story.css", "elements.js", "redraw.js", "state.js", "story.js")
+"""The styles and scripts of every page."""
+
 _PAGE = """<!doctype html>
 <html lang="en">
 <head>
@@ -50,15 +53,15 @@ _fields = partial(attrs.asdict, recurse=False)
 
 def page(document: Document) -> str:
     """The report as one file."""
-    return html(document.title, _Stories().document(document), ("view.js", "map_layout.js", "map.js", "report.js"))
+    return html(document.title, _Stories().document(document), ("map.css", "map_layout.js", "map.js", "report.js"))
 
 
-def html(title: str, data: Any, scripts: tuple[str, ...], *, connect: bool = False) -> str:
-    """A page with its data. connect: whether it may send requests to its own server.
+def html(title: str, data: Any, assets: tuple[str, ...], *, connect: bool = False) -> str:
+    """A page with its data. assets: its own styles and scripts. connect: whether it may send requests to its server.
 
     The page's security policy allows only its own script and style sheet.
     """
-    style, script = _asset("page.css") + _asset("map.css"), "".join(map(_asset, scripts))
+    style, script = _joined(assets, ".css"), _joined(assets, ".js")
     policy = f"style-src '{_digest(style)}'; script-src '{_digest(script)}'"
     escaped = "".join(f"&#{ord(letter)};" if letter in "&<>" else letter for letter in printable(title))
     return _PAGE.format(
@@ -84,8 +87,9 @@ def harmless(data: Any) -> Any:
     return [harmless(each) for each in data] if isinstance(data, list | tuple) else data
 
 
-def _asset(name: str) -> str:
-    return (files(__package__) / name).read_text(encoding="utf-8")
+def _joined(assets: tuple[str, ...], suffix: str) -> str:
+    names = [name for name in (*_SHARED, *assets) if name.endswith(suffix)]
+    return "".join((files(__package__) / name).read_text(encoding="utf-8") for name in names)
 
 
 def _digest(text: str) -> str:

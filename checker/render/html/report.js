@@ -3,37 +3,53 @@
 const data = JSON.parse(document.getElementById("data").textContent);
 const dialog = element("dialog", { "aria-labelledby": "story-title", onclose: closed });
 const map = data.map && new MapView(data.map, () => history.replaceState(null, "", mapAddress()));
-let opener = null;
+let opener = null, told = null;
 
 // The address names the story and the step, as #story-0-2: a link leads there, and "back" closes the window.
 // Without a story it names the event and the box that are chosen on the map, as #map-2-0; 0 is none.
 
 const mapAddress = () => (map ? `#map-${map.event + 1}-${map.chosen + 1}` : "#");
 
+const storyInAddress = () => /^#story-(\d+)-(\d+)$/.exec(location.hash) || [];
+
 function openStory(number, button, first = 0) {
   opener = button;
-  location.hash = `story-${number}-${first}`;
+  history.pushState({ isOpenedHere: true }, "", `#story-${number}-${first}`);
+  followAddress();
 }
 
 function followAddress() {
-  const [, number, first] = /^#story-(\d+)-(\d+)$/.exec(location.hash) || [];
-  const story = data.stories[number];
+  const [, number, first] = storyInAddress();
   const [, event, box] = /^#map-(\d+)-(\d+)$/.exec(location.hash) || [];
   if (map && event && location.hash !== mapAddress()) map.show(event - 1, box - 1);
-  if (!story) return dialog.close();
-  const { view, settle, focus } = storyView(story, Number(first), (step) => history.replaceState(null, "", `#story-${number}-${step}`));
+  if (data.stories[number]) showStory(number, Number(first));
+  else dialog.close();
+}
+
+function showStory(number, first) {
+  const story = data.stories[number];
+  told = new StoryView({
+    onmove: (step) => history.replaceState(history.state, "", `#story-${number}-${step}`),
+    below: [
+      story.facts.length > 0 && element("section", { class: "why" }, factList(story.facts)),
+      story.replay && element("section", { class: "replay" }, element("h4", null, "Take these steps again"), copyable(story.replay)),
+    ],
+  });
   dialog.replaceChildren(
     element("header", null, element("h2", { id: "story-title" }, story.title),
       element("button", { type: "button", class: "close", onclick: () => dialog.close() }, "Close")),
-    view);
+    told.view);
   if (!dialog.open) dialog.showModal();
-  focus();
-  settle();
+  told.tell(story, first);
+  told.slider.focus({ preventScroll: true });
 }
 
+/** Takes back the entry of the history that the window has added. After a link to a story, "back" would leave the page. */
 function closed() {
-  if (location.hash) history.replaceState(null, "", mapAddress());
-  if (opener) opener.focus();
+  if (dialog.open) return;  // this event comes late, and the next story is there already
+  if (history.state?.isOpenedHere) history.back();
+  else if (storyInAddress().length) history.replaceState(null, "", mapAddress());
+  opener?.focus({ preventScroll: true });
 }
 
 function storyButton(number, label, attributes) {
@@ -104,4 +120,5 @@ document.body.append(
   dialog);
 if (map) map.settle();
 addEventListener("hashchange", followAddress);
+addEventListener("keydown", (event) => dialog.open && told.press(event));
 if (location.hash) followAddress();
