@@ -15,7 +15,6 @@ import re
 from collections.abc import Callable
 from typing import Any, ClassVar
 
-import attrs
 from hypothesis import strategies as st
 from hypothesis.stateful import RuleBasedStateMachine, initialize, invariant, precondition, rule
 
@@ -181,7 +180,7 @@ class SystemStateMachine(RuleBasedStateMachine):
         raise self._failure(Counterexample(instance=instance, says=says, path=self.path))
 
     def _failure(self, found: Counterexample) -> PropertyFailed:
-        trace = attrs.evolve(build_trace(self.compiled, found), shortest=False)
+        trace = build_trace(self.compiled, found)
         name = type(self).__name__
         line = f"{name} = to_state_machine(system), then the lines that begin with `state`"
         return PropertyFailed("\n" + trace_text(trace, line, WIDTH))

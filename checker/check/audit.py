@@ -184,8 +184,8 @@ class _Runs:
         found = shrunk(context, found, until, self.watchdog.interrupted, SHORTENING_STATES)
         drawn = {} if row in compiled.initial_rows() else {START_SEED: self.seeds[row]}
         compiled.starts = [row] if drawn else compiled.starts
-        shown, reason = (attrs.evolve(found, shortest=False),), f"{found.says}; {REPORT_IT}"
-        answer = EngineAnswer(instance=found.instance, verdict=Verdict.REFUTED, reason=reason, counterexamples=shown)
+        reason = f"{found.says}; {REPORT_IT}"
+        answer = EngineAnswer(instance=found.instance, verdict=Verdict.REFUTED, reason=reason, counterexamples=(found,))
         result = with_traces(compiled, answer, len(context.visited.rows))
         return attrs.evolve(result, traces=tuple(_marked(trace, drawn) for trace in result.traces))
 

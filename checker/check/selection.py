@@ -125,8 +125,7 @@ def _reductions_of(part: Compiled) -> set[Reduction]:
 
 def _trace(part: Compiled, found: Counterexample, states_seen: int, *, fewer_faults: bool) -> Trace:
     shown = _with_fewer_faults(part, found) if fewer_faults else found
-    trace = build_trace(part, shown, states_seen, marks=True)
-    return trace if shown is found and found.shortest else attrs.evolve(trace, shortest=False)
+    return build_trace(part, shown, states_seen, marks=True)
 
 
 # ---------------------------------------------------------------- fewer faults
@@ -142,7 +141,7 @@ def _with_fewer_faults(compiled: Compiled, found: Counterexample) -> Counterexam
         others = [kept for kept in kept_steps if kept[0] is not fault]
         path = _path_with(compiled, found, others) if len(faults) > 1 else None
         if path is not None:
-            found, kept_steps, faults = attrs.evolve(found, path=path), others, faults - {fault}
+            found, kept_steps, faults = attrs.evolve(found, path=path, shortest=False), others, faults - {fault}
     return found
 
 

@@ -173,9 +173,7 @@ def _with_traces(
         settings = dict(exploration.scopes[finding.scope].settings)
         events = tuple(sorted(exploration.findings.events(finding)))
         traces += [
-            attrs.evolve(
-                trace, shortest=False, events=events, run={**trace.run, "drawn": settings} if settings else trace.run
-            )
+            attrs.evolve(trace, events=events, run={**trace.run, "drawn": settings} if settings else trace.run)
             for trace in built.traces
         ]
     return attrs.evolve(result, traces=tuple(sorted(traces, key=lambda trace: (len(trace.events), len(trace.steps)))))
@@ -233,7 +231,7 @@ def _diverse(exploration: Exploration) -> list[Trace]:
         left.remove(best)
         context, route = runs[best]
         with suppress(UserCodeError, ImpureError):  # from an action that the walk did not try
-            shown[best] = attrs.evolve(build_run(context.compiled, route.path(context)), shortest=False)
+            shown[best] = build_run(context.compiled, route.path(context))
     return list(shown.values())
 
 

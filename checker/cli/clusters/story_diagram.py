@@ -127,7 +127,7 @@ def story_trace(story: StoryRun, deployed: int) -> Trace:
                     Message(text=lines[0], sender=sender, to=to, field="", sent=at, ended=at, fate="received")
                 )
     trace = attrs.evolve(trace, steps=tuple(drawn), messages=tuple(messages))
-    return attrs.evolve(trace, states=(), shortest=False, why=None, initial=("an empty cluster",))
+    return attrs.evolve(trace, states=(), why=None, initial=("an empty cluster",))
 
 
 def _everything_runs(_state: object) -> Claims:

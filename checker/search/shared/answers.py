@@ -47,8 +47,8 @@ class Counterexample:
     """Whether nothing happens after the last step."""
     starved: tuple[liveness.Starved, ...] = ()
     """The enabled instances that the loop never takes."""
-    shortest: bool = True
-    """Whether no execution with fewer steps refutes the property."""
+    shortest: bool = False
+    """Whether a breadth-first search has found it. Only for a liveness property may a shorter one exist then."""
 
 
 @frozen(kw_only=True)
@@ -232,7 +232,8 @@ def counterexamples_of(search: SearchState, finding: Finding) -> tuple[Counterex
     """A counterexample for each violated claim about states or steps, the shortest first."""
     locations = sorted(finding.locations.items(), key=lambda item: item[1].distance)
     return tuple(
-        Counterexample(instance=finding.instance, says=says, path=location.path(search)) for says, location in locations
+        Counterexample(instance=finding.instance, says=says, path=location.path(search), shortest=True)
+        for says, location in locations
     )
 
 
@@ -300,6 +301,7 @@ def lasso_of(
         loop_from=loop_from if found.loop else None,
         stutters=not found.loop,
         starved=still_starved(compiled, found.starved, path.steps[loop_from:]),
+        shortest=True,
     )
 
 

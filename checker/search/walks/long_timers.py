@@ -122,5 +122,5 @@ def safety_violations(
             if not judgement.holds:
                 says = next(made.says for made, _ in judgement.claims if not made.holds)
                 before = Path(steps=path.steps[:number], rows=path.rows[: number + 1])
-                yield Counterexample(instance=instance, says=says, path=before, shortest=False)
+                yield Counterexample(instance=instance, says=says, path=before)
                 break

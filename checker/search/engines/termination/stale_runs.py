@@ -67,4 +67,4 @@ class StaleRuns:
         instance, (last, _) = self._upholding.instance, run.path.steps[-1]
         found = self._memo.judge(instance, run.path.rows[-2], run.row, last.info)
         says = next((each.says for each, _ in found.claims if not each.holds), None)
-        return None if says is None else Counterexample(instance=instance, says=says, path=run.path, shortest=False)
+        return None if says is None else Counterexample(instance=instance, says=says, path=run.path)
