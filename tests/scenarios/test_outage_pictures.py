@@ -99,7 +99,9 @@ def test_a_port_that_leads_to_a_lost_node_is_the_reason(tmp_path: Path) -> None:
     faults = ["--fault=reboot-node=1", "--fault=crash-container=0", "--fault=stop-control-plane=0"]
     options = ["--set=deployment/hello-server.replicas=1", "--property=entry-point-reachable", "--try-fixes=off"]
     run_command("check", "hello-server", *faults, *options, "--cores=1", f"--out={tmp_path}")
-    last = read_trace(max(tmp_path.glob("*.json"))).outage.moments[-1]
+    outage = read_trace(max(tmp_path.glob("*.json"))).outage
+    last = outage.moments[-1]
+    assert outage_title(outage).startswith("The host's port of Service/hello-server-external is down")
     assert (last.is_for_ever, last.ready) == (True, 1)
     assert "multinode-nodeport-worker" in last.why
 

@@ -47,4 +47,5 @@ def _watched(first: Cluster, found: Counterexample) -> Watched:
 
     entries = [n for n, _ in entry_ports(first, name)] if is_from_host else []
     pods = first.scope.pods_of_service[name]
-    return Watched(name=f"Service/{name}", pods=pods, is_down=is_down, services=[name], entries=entries)
+    subject = f"The host's port of Service/{name}" if is_from_host else f"Service/{name}"
+    return Watched(name=subject, pods=pods, is_down=is_down, services=[name], entries=entries)

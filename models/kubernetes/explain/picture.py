@@ -13,7 +13,13 @@ import attrs
 from clusterproof import Map, SetOf
 from clusterproof.data_classes import frozen
 from clusterproof.models.kubernetes.components import apiserver, node_objects
-from clusterproof.models.kubernetes.components.endpoints import Availability, availability, listens
+from clusterproof.models.kubernetes.components.endpoints import (
+    Availability,
+    availability,
+    entry_ports,
+    listens,
+    live_endpoints,
+)
 from clusterproof.models.kubernetes.explain.diagnosis.routes import Routes, frozen_routes
 from clusterproof.models.kubernetes.kubectl.api_objects.daemon_sets import daemon_sets
 from clusterproof.models.kubernetes.kubectl.api_objects.deployments import deployments
@@ -24,7 +30,7 @@ from clusterproof.models.kubernetes.kubectl.api_objects.stateful_sets import sta
 from clusterproof.models.kubernetes.kubectl.printers.kinds import DAEMON_SET, DEPLOYMENT, NODE, POD, STATEFUL_SET
 from clusterproof.models.kubernetes.kubectl.printers.table import Options
 from clusterproof.models.kubernetes.state import Cluster, ConditionStatus, ContainerState, Machine, PodPhase
-from clusterproof.models.kubernetes.state.names import NodeId, PodId, pod_name
+from clusterproof.models.kubernetes.state.names import NodeId, PodId, ServiceId, pod_name
 from clusterproof.runtime.instances import text_of
 from clusterproof.runtime.records import own_fields
 from clusterproof.state_class import is_state_class
@@ -86,10 +92,22 @@ def _services(c: Cluster, *, answers: bool) -> Iterator[PictureItem]:
             really, grade = _REQUESTS[availability(c, s)]
             if stale := frozen_routes(c, s):
                 really += f": {_stale_route(c, stale)}"
+            elif grade == "good" and (closed := _closed_entry(c, s)):
+                really, grade = f"{really} inside the cluster, but {closed}", "waiting"
             ready = sum(endpoint.condition.conditions.ready for endpoint in service.endpoints.values())
             reported = counted(ready, "ready endpoint") if answers else NO_ANSWER
             unnoticed = answers and grade == "bad" and ready > 0
             yield PictureItem(name=s, really=really, reported=reported, grade=grade, unnoticed=unnoticed)
+
+
+def _closed_entry(c: Cluster, s: ServiceId) -> str:
+    """Why requests from the host fail although the Service answers; empty if they do not."""
+    for n, port in entry_ports(c, s):
+        if not c.machines[n].up:
+            return f"the host's port leads to {n}, which is down"
+        if port is None or not live_endpoints(c, n, s, port):
+            return "none on the host's port"
+    return ""
 
 
 def _stale_route(c: Cluster, stale: Routes) -> str:
