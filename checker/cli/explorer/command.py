@@ -9,6 +9,7 @@ from pathlib import Path
 from threading import Lock
 from typing import Any
 
+from clusterproof.checker.cli.explorer.running import Runner
 from clusterproof.checker.cli.explorer.session import Session
 from clusterproof.checker.cli.explorer.start import start_of
 from clusterproof.checker.cli.explorer.visits import Choices, NoSuchStep
@@ -16,10 +17,12 @@ from clusterproof.checker.cli.local_server import LocalHandler, LocalServer, Ref
 from clusterproof.checker.render.escape import printable
 from clusterproof.checker.render.html.page import harmless, html
 from clusterproof.checker.reports.terminal.output import not_written
+from clusterproof.checker.search.replay.replay import ReplayError
 from clusterproof.errors import SpecError, UserCodeError
 
 TOKEN = "X-Clusterproof-Token"  # noqa: S105  (the name of a header)
 MAX_CHOICES = 5_000
+MAX_SECONDS = 86_400
 
 
 def run(options: argparse.Namespace) -> int:
@@ -59,35 +62,46 @@ class Explorer(LocalServer):
         answers: Mapping[str, Callable[[Choices, Mapping[str, Any]], dict[str, Any]]] = {
             "/view": self._view,
             "/run": self._run,
+            "/wait": self._wait,
             "/save": self._save,
         }
         if path not in answers:
             raise Refused("there is no such question")
         choices = asked.get("choices")
         if not isinstance(choices, list) or not all(type(each) is int for each in choices):
-            raise Refused("choices should be a list of numbers")
+            raise Refused("the steps of an address should be whole numbers")
         if not 0 < len(choices) <= MAX_CHOICES:
-            raise Refused(f"choices should have from 1 to {MAX_CHOICES} numbers")
+            raise Refused(f"an address should have from 1 to {MAX_CHOICES} numbers")
         with self.lock:
             return answers[path](tuple(choices), asked)
 
     def _view(self, choices: Choices, asked: Mapping[str, Any]) -> dict[str, Any]:
         at = asked.get("at")
         if type(at) is not int or not 0 <= at < len(choices):
-            raise Refused("at should be the number of a step")
+            raise Refused(
+                f"this address has no step {at}" if type(at) is int else "the step after @ should be a number"
+            )
         return self.session.view(choices, at)
 
     def _run(self, choices: Choices, asked: Mapping[str, Any]) -> dict[str, Any]:
         until = asked.get("until")
         if until not in ("time", "rest"):
             raise Refused("until should be time or rest")
-        further = self.session.run_on(choices, until)
-        return self.session.view(further, len(further) - 1)
+        runner = Runner(self.session.visits, choices)
+        note = runner.run(until)
+        return {**self.session.view(runner.choices, len(runner.choices) - 1), "note": note}
 
-    def _save(self, choices: Choices, asked: Mapping[str, Any]) -> dict[str, Any]:
-        broken = asked.get("property")
+    def _wait(self, choices: Choices, asked: Mapping[str, Any]) -> dict[str, Any]:
+        seconds = asked.get("seconds")
+        if type(seconds) is not int or not 0 < seconds <= MAX_SECONDS:
+            raise Refused(f"seconds should be a number from 1 to {MAX_SECONDS}")
+        runner = Runner(self.session.visits, choices)
+        note = runner.wait(seconds)
+        return {**self.session.view(runner.choices, len(runner.choices) - 1), "note": note}
+
+    def _save(self, choices: Choices, _asked: Mapping[str, Any]) -> dict[str, Any]:
         try:
-            return self.session.save(choices, broken if type(broken) is int else None)
+            return {"traces": self.session.save(choices)}
         except OSError as error:
             raise Refused(not_written(error)) from None
 
@@ -117,6 +131,6 @@ class _Handler(LocalHandler):
             return
         try:
             answer, status = self.server.answer(self.path, self.json_body()), HTTPStatus.OK
-        except (Refused, NoSuchStep, SpecError, UserCodeError) as error:
+        except (Refused, NoSuchStep, ReplayError, SpecError, UserCodeError) as error:
             answer, status = {"error": str(error)}, HTTPStatus.BAD_REQUEST
         self.send_json(status, harmless(answer))

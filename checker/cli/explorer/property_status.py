@@ -9,6 +9,7 @@ from typing import Literal, get_args
 from attrs import evolve, field
 
 from clusterproof.checker.cli.explorer.visits import Visit, path_of
+from clusterproof.checker.reports.files.trace_story import is_cluster
 from clusterproof.checker.search.replay.replay import ReplayError
 from clusterproof.checker.search.replay.violation import require_violation
 from clusterproof.checker.search.shared.answers import Counterexample
@@ -53,6 +54,7 @@ class StatusMonitor:
     def of(self, visits: Sequence[Visit], later: Sequence[Visit] = ()) -> list[PropertyStatus]:
         """The properties that say something about the execution, the broken ones first.
 
+        Parts with the same name and object are one property, which has the worst of their states.
         later: the rest of the execution, if the user has gone back.
         """
         found = []
@@ -63,7 +65,10 @@ class StatusMonitor:
                 if final is not None and final.state == "broken":
                     status = PropertyStatus(instance=instance, state="breaks later", says=final.says, at=final.at)
             found.append(status)
-        return sorted(filter(None, found), key=lambda one: ORDER.index(one.state))
+        worst: dict[tuple[str, str], PropertyStatus] = {}
+        for each in sorted(filter(None, found), key=lambda one: ORDER.index(one.state)):
+            worst.setdefault(each.instance.key, each)
+        return [*worst.values()]
 
     def _status(self, number: int, visits: Sequence[Visit]) -> PropertyStatus | None:
         instance = self.properties[number]
@@ -126,7 +131,9 @@ class StatusMonitor:
     def _endless(self, instance: PropertyInstance, visits: Sequence[Visit]) -> Counterexample | None:
         """The execution as a counterexample that ends here, or that returns to an earlier visit of this state."""
         compiled, path = self.memo.compiled, path_of(visits)
-        for loop_from in (None, *(at for at, row in enumerate(path.rows[:-1]) if row == path.rows[-1])):
+        faults = [at for at, (taken, _) in enumerate(path.steps, start=1) if taken.fault]
+        first = faults[-1] if faults and is_cluster(compiled.system) else 0  # it only has to recover after the last one
+        for loop_from in (None, *(at for at in range(first, len(path.steps)) if path.rows[at] == path.rows[-1])):
             stutters = loop_from is None and instance.prop is not NO_DEADLOCK
             found = Counterexample(instance=instance, says="", path=path, loop_from=loop_from, stutters=stutters)
             with suppress(ReplayError):

@@ -3,33 +3,26 @@
 from __future__ import annotations
 
 from bisect import bisect_left
-from collections.abc import Iterator, Sequence
+from collections.abc import Sequence
 from pathlib import Path
-from typing import Any, Literal
+from typing import Any
 
 from attrs import evolve, field
 
 from clusterproof.checker.cli.explorer.property_status import PropertyStatus, StatusMonitor
+from clusterproof.checker.cli.explorer.running import kind_of
+from clusterproof.checker.cli.explorer.saving import saved, traces_of
 from clusterproof.checker.cli.explorer.visits import Choices, Visit, Visits, path_of
-from clusterproof.checker.render.escape import file_stem, numbered
 from clusterproof.checker.render.html.page import picture_json, story_frames
-from clusterproof.checker.render.itf import write_trace
 from clusterproof.checker.render.layouts import trace_layout
 from clusterproof.checker.reports.files.trace_story import is_cluster
-from clusterproof.checker.request.command_lines import file_command
-from clusterproof.checker.request.shared_traces import as_file, trace_with_request
 from clusterproof.checker.request.subject import Subject
 from clusterproof.checker.search.replay.building import build_run, build_trace, shown_steps, trace_step
+from clusterproof.checker.search.shared.answers import has_clock
 from clusterproof.checker.search.shared.monitor import NO_DEADLOCK
 from clusterproof.data_classes import define
 from clusterproof.runtime.compiled import Compiled
 from clusterproof.runtime.instances import PropertyInstance, Step, text_of
-
-USERS = ("user", "clients")
-MAX_STEPS = 400
-"""The most steps that are taken at once."""
-
-Until = Literal["time", "rest"]
 
 
 @define(eq=False)
@@ -69,8 +62,9 @@ class Session:
             "choices": choices,
             "at": at,
             "starts": len(self.visits.starts),
+            "has_clock": has_clock(self.visits.compiled),
             "frames": [*story_frames(tuple(frames))],
-            "steps": [self._offered(number, step) for number, step in enumerate(steps.steps)],
+            "steps": [self._offered(number, step, so_far[-1]) for number, step in enumerate(steps.steps)],
             "exhausted": steps.exhausted,
             "properties": [_status_json(one) for one in self.monitor.of(so_far, visits[at + 1 :])],
             "picture": self._drawn[1],
@@ -91,74 +85,35 @@ class Session:
             layout = evolve(layout, rows=rows)
         return picture_json(layout)
 
-    def _offered(self, number: int, step: Step) -> dict[str, Any]:
+    def _offered(self, number: int, step: Step, visit: Visit) -> dict[str, Any]:
         """A possible step, as the page groups and shows it."""
-        clock = step.instance is self.visits.compiled.clock
+        kind = kind_of(step, visit, self.visits.compiled)
         shown = trace_step((step.instance, step.label))
-        kind = "fault" if shown.fault else "time" if clock else "user" if shown.component in USERS else "next"
+        arguments = [text_of(each) for each in step.instance.arguments]
         return {
             "number": number,
             "kind": kind,
-            "action": f"{step.label.removeprefix('+')} pass" if clock else shown.action,
+            "action": f"{step.label.removeprefix('+')} pass" if kind == "time" else shown.action,
             "doc": shown.doc or shown.place,
-            "who": "" if clock or shown.fault else shown.component,
-            "arguments": [text_of(each) for each in step.instance.arguments],
-            "label": "" if clock else step.label,
+            "who": "" if kind in ("time", "fault", "repair") else shown.component,
+            "arguments": arguments,
+            "label": "" if kind == "time" else step.label,
+            "about": [] if kind in ("time", "next") else arguments or self._machines_changed(visit.row, step.row),
         }
 
-    # ---------------------------------------------------------------- several steps at once
-    def run_on(self, choices: Choices, until: Until) -> Choices:
-        """Let the system act by itself: until time has to pass, or until it converges or repeats itself.
+    def _machines_changed(self, before: str, after: str) -> list[str]:
+        """The nodes that a step without arguments strikes or repairs, such as the only control-plane node."""
+        compiled = self.visits.compiled
+        if not is_cluster(compiled.system):
+            return []
+        old, new = (compiled.schema.state(row).machines for row in (before, after))
+        return [name for name in old if old[name] != new[name]]
 
-        The action that has waited longest goes first. Faults and users do nothing.
-        """
-        clock, last_taken = self.visits.compiled.clock, dict[int, int]()
-        seen = {visit.row for visit in self.visits.along(choices)[-1:]}
-        for count in range(MAX_STEPS):
-            due = [*self._due(self.visits.along(choices)[-1])]
-            if until == "time":
-                due = [each for each in due if each[1].instance is not clock]
-            if not due:
-                break
-            number, step = min(due, key=lambda e: (e[1].instance is clock, last_taken.get(e[1].instance.number, -1)))
-            last_taken[step.instance.number] = count
-            choices = (*choices, number)
-            if step.row in seen:
-                break
-            seen.add(step.row)
-        return choices
-
-    def _due(self, visit: Visit) -> Iterator[tuple[int, Step]]:
-        """The steps that happen without anybody's choice."""
-        is_fair = self.visits.compiled.is_fair
-        promised = any(map(is_fair, self.visits.compiled.instances))
-        for number, step in enumerate(visit.steps.steps):
-            optional = step.instance.fault or step.instance.component in USERS
-            if not optional and (is_fair(step.instance) or not promised) and step.row != visit.row:
-                yield number, step
-
-    # ---------------------------------------------------------------- traces
-    def save(self, choices: Choices, broken: int | None) -> dict[str, str]:
-        """Write the execution as a trace, and say how to use it.
-
-        broken: the position of a property in the view; its trace ends where the property breaks. Raises OSError.
-        """
-        compiled, visits = self.visits.compiled, self.visits.along(choices)
-        status = None if broken is None else self.monitor.of(visits)[broken]
-        if status is None or status.found is None:
-            trace = build_run(compiled, path_of(visits))
-        else:
-            trace = build_trace(compiled, status.found)
-        trace = trace_with_request(trace, self.subject.request, self.subject)
-        self.directory.mkdir(parents=True, exist_ok=True)
-        stems = numbered(file_stem(f"{trace.property_name} {trace.object_name}"))
-        path = next(each for each in (self.directory / f"{stem}.json" for stem in stems) if not each.exists())
-        write_trace(as_file(trace, self.directory), path)
-        target = self.subject.request.target_to_replay
-        commands = {"replay": file_command("replay", path, target)}
-        if trace.kind not in ("run", "reachable"):
-            commands["pin"] = f"{file_command('pin', path, target)} tests"
-        return {"path": str(path), **commands}
+    def save(self, choices: Choices) -> list[dict[str, str]]:
+        """Write the traces of an execution, and say how to use them. Raises OSError and ReplayError."""
+        visits = self.visits.along(choices)
+        traces = traces_of(self.visits.compiled, path_of(visits), self.monitor.of(visits))
+        return [saved(each, self.subject, self.directory) for each in traces]
 
 
 def _status_json(one: PropertyStatus) -> dict[str, Any]:

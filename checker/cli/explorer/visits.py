@@ -7,22 +7,26 @@ from typing import Any
 
 from attrs import field
 
+from clusterproof.checker.cli.explorer.repairs import Damage, name_of
 from clusterproof.checker.render.html.document import Frame
 from clusterproof.checker.reports.files.cluster_run import ClusterRun
 from clusterproof.checker.reports.files.trace_story import BEFORE, frame_of, is_cluster, visible_fields
 from clusterproof.checker.search.replay.building import seconds_of, trace_step
 from clusterproof.checker.search.replay.differences import Differences, state_values
 from clusterproof.checker.search.replay.narrated import narrated, with_line
+from clusterproof.checker.search.replay.replay import pause
 from clusterproof.checker.search.replay.whole_run import Run
 from clusterproof.checker.search.replay.whole_states import Serials, serial_names
+from clusterproof.checker.search.shared.answers import has_clock
 from clusterproof.checker.search.shared.breadth_first import Path
 from clusterproof.checker.search.shared.memo import Memo, remember
 from clusterproof.data_classes import define
 from clusterproof.runtime.compiled import Compiled
 from clusterproof.runtime.instances import Step, Steps
+from clusterproof.wording import counted
 
 Choices = tuple[int, ...]
-"""The index of an initial state, then the index of a step in each state."""
+"""The index of an initial state, then the index of a step in each state. -60 is a pause of 60 seconds."""
 
 
 class NoSuchStep(ValueError):
@@ -38,6 +42,7 @@ class Visit:
     """The step that led here; None for an initial state."""
     steps: Steps
     """The steps that are possible here."""
+    damage: Damage
     frame: Frame | None = None
 
 
@@ -60,19 +65,31 @@ class Visits:
 
     def along(self, choices: Choices) -> list[Visit]:
         """The visited states, from the initial one. Raises NoSuchStep."""
-        return [self._at(choices[:length]) for length in range(1, len(choices) + 1)]
+        return [self.at(choices[:length]) for length in range(1, len(choices) + 1)]
 
-    def _at(self, choices: Choices) -> Visit:
-        known = self._known.get(choices)
-        if known is None:
-            *before, last = choices
-            possible = self._known[tuple(before)].steps.steps if before else self.starts
-            if not 0 <= last < len(possible):
-                raise NoSuchStep(f"step {len(before)}: there is no choice {last}")
-            found = possible[last]
-            step, row = (None, found) if isinstance(found, str) else (found, found.row)
-            known = self._known[choices] = Visit(row=row, step=step, steps=self.compiled.steps(row))
-        return known
+    def at(self, choices: Choices) -> Visit:
+        """The state after some choices, all but the last of which have been visited. Raises NoSuchStep."""
+        if choices not in self._known:
+            self._known[choices] = self._next(choices) if len(choices) > 1 else self._first(*choices)
+        return self._known[choices]
+
+    def _first(self, choice: int) -> Visit:
+        if not 0 <= choice < len(self.starts):
+            raise NoSuchStep(f"there is no start {choice + 1}: the system has {counted(len(self.starts), 'start')}")
+        row = self.starts[choice]
+        steps = self.compiled.steps(row)
+        damage = Damage(row=row, possible=frozenset(map(name_of, steps.steps)))
+        return Visit(row=row, step=None, steps=steps, damage=damage)
+
+    def _next(self, choices: Choices) -> Visit:
+        before, choice = self._known[choices[:-1]], choices[-1]
+        found = pause(self.compiled, before.row, -choice) if choice < 0 else before.steps.steps[choice : choice + 1]
+        if not found:
+            raise NoSuchStep(f"step {len(choices) - 1} of this address is not possible in this system")
+        (step,) = found
+        steps = self.compiled.steps(step.row)
+        damage = before.damage.after(step, steps.steps, self.compiled.schema.slots)
+        return Visit(row=step.row, step=step, steps=steps, damage=damage)
 
     def frames(self, choices: Choices) -> list[Frame]:
         """A frame for each state along the choices."""
@@ -81,7 +98,7 @@ class Visits:
             path = path_of(visits)
             serials = serial_names(self.compiled, path.steps, path.rows)
             states = self._states(visits, path, serials)
-            seconds = 0 if self.compiled.system.is_timed and self.compiled.timer_slots else None
+            seconds = 0 if has_clock(self.compiled) else None
             for number, visit in enumerate(visits):
                 step = visit.step
                 if seconds is not None and step is not None and step.instance is self.compiled.clock:

@@ -1,7 +1,7 @@
 // The explorer's controls: the possible steps, the buttons that run and save, and the choice of a start.
 // Each control has a `data-key` that is unique in the page and means the same after a redraw.
 
-const KINDS = { next: "What happens next", fault: "What if this fails now?", user: "What the user can do" };
+const KINDS = { repair: "Repairs", next: "What happens next", fault: "What if this fails now?", user: "What the user can do" };
 const saves = element("section", { class: "saved", "aria-live": "polite" });
 
 const soFar = () => view.choices.slice(0, view.at + 1);
@@ -45,37 +45,55 @@ function offers() {
   ].filter(Boolean);
 }
 
-/** The faults that concern one thing of the picture, as a menu in its card. */
+/** The steps that concern one thing of the picture, for its card: the repairs, and a menu of faults and commands. */
 function faultsOf(name) {
-  const steps = view.steps.filter((step) => (step.kind === "fault" || step.kind === "user") && step.arguments.some((each) => namesOf(each).includes(name)));
-  if (!steps.length) return null;
-  return element("details", { class: "menu" }, element("summary", { "data-key": `menu ${name}` }, "What if…"),
-    element("div", { class: "buttons" }, steps.map((step) => stepButton(step, `menu ${name}`, [step.action, step.label && ` ${step.label}`]))));
+  const own = view.steps.filter((step) => step.about.some((each) => namesOf(each).includes(name)));
+  const buttons = (steps) => element("div", { class: "buttons" },
+    steps.map((step) => stepButton(step, `menu ${name}`, [step.action, step.label && ` ${step.label}`])));
+  const repairs = own.filter((step) => step.kind === "repair"), others = own.filter((step) => step.kind !== "repair");
+  return [
+    repairs.length > 0 && buttons(repairs),
+    others.length > 0 && element("details", { class: "menu" }, element("summary", { "data-key": `menu ${name}` }, "What if…"), buttons(others)),
+  ];
 }
 
 // ---------------------------------------------------------------- running and saving
 
-async function runOn(until) {
-  const found = await ask("/run", { choices: soFar(), until });
+/** Let the server take several steps. Its note says why it has taken none, or too few. */
+async function runOn(question, limit) {
+  const found = await ask(question, { choices: soFar(), ...limit });
   if (!found) return;
-  if (found.choices.length === view.at + 1) status.textContent = stepsOf("time").length ? "Nothing happens before time passes." : "Nothing happens by itself here.";
-  else go((answered = found).choices);
+  status.textContent = found.note;
+  if (found.choices.length > view.at + 1) go((answered = found).choices);
 }
 
+/** Save all steps of the list, whichever of them is shown. */
 async function save() {
-  const saved = await ask("/save", { choices: soFar(), property: null });
-  if (saved) saves.replaceChildren(element("h2", null, `Saved as ${saved.path}`), copyable(saved.replay), saved.pin ? copyable(saved.pin) : "");
+  const answer = await ask("/save", { choices: view.choices });
+  if (!answer) return;
+  const told = (trace) => [
+    element("h2", null, `Saved as ${trace.path}`), element("p", null, trace.title), copyable(trace.replay), trace.pin && copyable(trace.pin),
+  ].filter(Boolean);
+  const [first, ...others] = answer.traces;
+  const more = others.length === 1 ? "1 more broken property has a trace" : `${others.length} more broken properties have traces`;
+  saves.replaceChildren(...told(first), others.length ? element("details", null, element("summary", null, more), others.map(told)) : "");
+}
+
+function startField() {
+  const onchange = ({ target }) => { if (target.reportValidity()) go([target.valueAsNumber - 1]); };
+  return element("label", null, "Start ",
+    element("input", { type: "number", "data-key": "start", required: true, min: 1, max: view.starts, value: view.choices[0] + 1, onchange }),
+    ` of ${view.starts}`);
 }
 
 function runButtons() {
   const button = (key, label, title, onclick) => element("button", { type: "button", "data-key": key, title, onclick }, label);
   const [time] = stepsOf("time");
   return element("div", { class: "buttons" },
-    button("run", "Let it run", "Take steps until nothing happens by itself", () => runOn("rest")),
-    button("react", "Let it react", "Take steps until time has to pass", () => runOn("time")),
-    time && button("timer", `Let ${time.action}`, "Nothing else happens until then", () => go([...soFar(), time.number])),
-    button("save", "Save as a trace", "Write a trace for clusterproof replay", save),
-    view.starts > 1 && element("label", null, "Start ",
-      element("input", { type: "number", "data-key": "start", min: 1, max: view.starts, value: view.choices[0] + 1, onchange: (event) => go([event.target.value - 1]) }),
-      ` of ${view.starts}`));
+    button("run", "Let it run", "Take steps until nothing happens by itself", () => runOn("/run", { until: "rest" })),
+    button("react", "Let it react", "Take steps until time has to pass", () => runOn("/run", { until: "time" })),
+    view.has_clock && button("wait", "Let 10 minutes pass", "Take all steps of the next 10 minutes; faults last", () => runOn("/wait", { seconds: 600 })),
+    time && button("timer", `Let ${time.action}`, "Go to the next timer; nothing else happens until then", () => go([...soFar(), time.number])),
+    button("save", "Save as a trace", "Write the run, with what it has broken, for clusterproof replay and pin", save),
+    view.starts > 1 && startField());
 }

@@ -104,10 +104,9 @@ def test_what_if_this_worker_fails_now(cluster: Page, command: Callable[..., Any
 
     later = cluster.ask("/run", choices=lost, until="rest")
     assert later["frames"][-1]["seconds"] == 360
-    broken = next(n for n, one in enumerate(later["properties"]) if one["name"] == "service-available")
-    assert later["properties"][broken]["state"] == "broken"
+    assert [one["state"] for one in later["properties"] if one["name"] == "service-available"] == ["broken"]
 
-    saved = cluster.ask("/save", choices=later["choices"], property=broken)
+    (saved,) = cluster.ask("/save", choices=later["choices"])["traces"]
     assert "replayed: " in command(*saved["replay"].split()[1:]).out
     assert command(*saved["pin"].split()[1:]).code == 0
     assert "assert_fixed" in Path("tests/test_service_available_service_web.py").read_text()
@@ -149,7 +148,7 @@ def test_a_trace_of_a_cluster_may_go_on_with_more_faults(here: Path, command: Ca
 @pytest.mark.slow
 def test_a_path_that_breaks_nothing_can_be_saved(cluster: Page, command: Callable[..., Any]) -> None:
     """A path without a violation can be saved and replayed, but not pinned."""
-    saved = cluster.ask("/save", choices=[0], property=None)
+    (saved,) = cluster.ask("/save", choices=[0])["traces"]
 
     assert "pin" not in saved
     done = command(*saved["replay"].split()[1:])
@@ -187,10 +186,14 @@ def test_only_the_own_page_is_answered(cars: Page) -> None:
 @pytest.mark.parametrize(
     ("path", "asked", "error"),
     [
-        ("/view", {"choices": [0, 99], "at": 0}, "step 1: there is no choice 99"),
-        ("/view", {"choices": [0], "at": 7}, "at should be the number of a step"),
-        ("/view", {"choices": ["0"], "at": 0}, "choices should be a list of numbers"),
-        ("/view", {"choices": [], "at": 0}, "choices should have from 1 to 5000 numbers"),
+        ("/view", {"choices": [0, 99], "at": 0}, "step 1 of this address is not possible in this system"),
+        ("/view", {"choices": [0, -60], "at": 0}, "step 1 of this address is not possible in this system"),
+        ("/view", {"choices": [8], "at": 0}, "there is no start 9: the system has 1 start"),
+        ("/view", {"choices": [-1], "at": 0}, "there is no start 0: the system has 1 start"),
+        ("/wait", {"choices": [0], "seconds": 0}, "seconds should be a number from 1 to 86400"),
+        ("/view", {"choices": [0], "at": 7}, "this address has no step 7"),
+        ("/view", {"choices": ["0"], "at": 0}, "the steps of an address should be whole numbers"),
+        ("/view", {"choices": [], "at": 0}, "an address should have from 1 to 5000 numbers"),
         ("/run", {"choices": [0], "until": "ever"}, "until should be time or rest"),
         ("/other", {"choices": [0]}, "there is no such question"),
     ],

@@ -194,7 +194,7 @@ def saved_by_the_explorer(*words):
     """Return the text of the trace that the explorer saves in its first state."""
     options = parse(["explorer", *words])
     options.began = time.monotonic()
-    saved = Session(subject=start_of(options).subject, directory=Path("../saved")).save((0,), None)
+    saved = Session(subject=start_of(options).subject, directory=Path("../saved")).save((0,))[0]
     return Path(saved["path"]).read_text()
 
 
