@@ -8,7 +8,7 @@ compares the results with those of the functions themselves.
 
 from __future__ import annotations
 
-from collections.abc import Callable, Collection, Iterable
+from collections.abc import Callable, Collection, Iterable, Sequence
 from itertools import chain
 from operator import itemgetter
 
@@ -33,7 +33,7 @@ class Projection:
     """The slots that some functions have read so far. Rows that agree in these slots give equal results."""
 
     slots: set[int] = Factory(set)
-    of: Callable[[str], object] = field(init=False, default=len)
+    of: Callable[[Sequence[str]], object] = field(init=False, default=len)
     """Returns a key for the values of a row in these slots."""
 
     def widen(self, slots: Iterable[int]) -> bool:
