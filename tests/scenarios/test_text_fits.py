@@ -2,15 +2,13 @@
 
 from __future__ import annotations
 
-import html
-import json
 import subprocess
 from pathlib import Path
-from typing import Any
+from typing import TYPE_CHECKING, Any
 
 import attrs
 import pytest
-from support.harness.browser import shown
+from support.harness.browser import PageOpener
 from support.kubernetes.builder import as_text, service, workload
 
 from clusterproof.checker.cli import main
@@ -26,6 +24,9 @@ from clusterproof.checker.results.outage import Moment, Outage, PodCell, PodStat
 from clusterproof.checker.results.shortage import Demand, FilledNode, Shortage
 from clusterproof.checker.results.state_graph import Edge, Node, StateGraph
 from clusterproof.checker.results.trace import Change, FieldHistory, Message, Trace, TraceStep, Why
+
+if TYPE_CHECKING:
+    from playwright.sync_api import Page
 
 pytestmark = pytest.mark.slow
 
@@ -191,47 +192,46 @@ def by_graphviz(source: str) -> str:
     return done.stdout[done.stdout.index("<svg") :]
 
 
-def overflowing(page: str, script: str, folder: Path, anchor: str = "") -> list[str]:
+def overflowing(page: Page, script: str) -> list[str]:
     """Return the texts that do not fit. script: an expression for all texts of the page, each with whether it fits."""
-    report = f'document.body.replaceChildren("MEASURED" + JSON.stringify({script}))'
-    end = f'<script>{MEASURE} addEventListener("load", () => setTimeout(() => {report}, 100));</script></body>'
-    (folder / "page.html").write_text(page.replace("</body>", end), "utf-8")
-    text = shown((folder / "page.html").as_uri() + anchor, folder / "profile")
-    texts = json.loads(html.unescape(text.partition("MEASURED")[2]))
+    texts = page.evaluate(f"() => {{ {MEASURE} return {script}; }}")
     assert len(texts) > 5
     return [each for each, fits in texts if not fits]
 
 
-def overflowing_in(pictures: dict[str, str], font: str, folder: Path) -> list[str]:
+def overflowing_in(pictures: dict[str, str], font: str, open_page: PageOpener) -> list[str]:
     """Return the texts that leave their box or their picture, or meet another. font: replaces the declared one."""
     style = f'<style>text {{ font-family: "{font}" }}</style>' if font else ""
     body = "".join(f'<div id="{name}">{svg}</div>' for name, svg in pictures.items())
-    page = f'<!doctype html><meta charset="utf-8"><head>{style}</head><body>{body}</body>'
-    return overflowing(page, '[...document.querySelectorAll("svg")].flatMap((svg) => [...measured(svg)])', folder)
+    page = open_page("about:blank")
+    page.set_content(f"<!doctype html>{style}{body}")
+    return overflowing(page, '[...document.querySelectorAll("svg")].flatMap((svg) => [...measured(svg)])')
 
 
 @pytest.mark.parametrize("font", ["", SUBSTITUTE])
-def test_text_fits_in_the_svg_of_a_trace(font: str, tmp_path: Path) -> None:
+def test_text_fits_in_the_svg_of_a_trace(font: str, open_page: PageOpener) -> None:
     """Steps, outages and shortages have room for their texts; pages show the same elements."""
-    assert overflowing_in({name: svg_text(each) for name, each in layouts().items()}, font, tmp_path) == []
+    assert overflowing_in({name: svg_text(each) for name, each in layouts().items()}, font, open_page) == []
 
 
 @pytest.mark.parametrize("font", [FONT, SUBSTITUTE])
-def test_text_fits_where_graphviz_draws_a_trace(font: str, tmp_path: Path) -> None:
+def test_text_fits_where_graphviz_draws_a_trace(font: str, open_page: PageOpener) -> None:
     """The places are fixed, so they leave room for the font that Graphviz finds."""
     sources = {name: layout_dot(each).source.replace(FONT, f'"{font}"') for name, each in layouts().items()}
 
-    assert overflowing_in({name: by_graphviz(each) for name, each in sources.items()}, font, tmp_path) == []
+    assert overflowing_in({name: by_graphviz(each) for name, each in sources.items()}, font, open_page) == []
 
 
 @pytest.mark.parametrize("font", [FONT, SUBSTITUTE])
-def test_text_fits_in_graphs(font: str, tmp_path: Path) -> None:
+def test_text_fits_in_graphs(font: str, open_page: PageOpener) -> None:
     """State graphs and maps have room for a wider font than the one that Graphviz has measured."""
-    assert overflowing_in({name: by_graphviz(each.source) for name, each in graphs().items()}, font, tmp_path) == []
+    assert overflowing_in({name: by_graphviz(each.source) for name, each in graphs().items()}, font, open_page) == []
 
 
 @pytest.mark.parametrize("font", ["Arial", SUBSTITUTE])
-def test_text_fits_in_the_map_of_a_page(font: str, tmp_path: Path, capsys: pytest.CaptureFixture[str]) -> None:
+def test_text_fits_in_the_map_of_a_page(
+    font: str, open_page: PageOpener, tmp_path: Path, capsys: pytest.CaptureFixture[str]
+) -> None:
     """No part of a box is hidden behind its edge; a long name ends in an ellipsis before it."""
     manifests, page = tmp_path / "app.yaml", tmp_path / "drill.html"
     manifests.write_text(as_text(*(make(name) for name in NAMES[:2] for make in (workload, service))))
@@ -239,10 +239,11 @@ def test_text_fits_in_the_map_of_a_page(font: str, tmp_path: Path, capsys: pytes
     capsys.readouterr()
     text = page.read_text("utf-8").replace("Content-Security-Policy", "")
     text = text.replace("</head>", f'<style>* {{ font-family: "{font}" !important }}</style></head>')
+    page.write_text(text, "utf-8")
     script = """[...document.querySelectorAll(".box em, .box b, .box small")].map((each) =>
       [each.textContent, holds(each.closest(".box").getBoundingClientRect(), each.getBoundingClientRect())])"""
 
-    assert overflowing(text, script, tmp_path) == []
+    assert overflowing(open_page(page), script) == []
 
 
 def test_titles_and_reasons_are_whole() -> None:
