@@ -219,11 +219,8 @@ def test_menus_and_folds_stay_as_they_are(open_page: PageOpener, cluster: str) -
     press(page, "Home")
     press(page, "End")
 
-    assert [each.evaluate("(fold) => fold.open") for each in (menu, other, page.locator(".changes"))] == [
-        True,
-        False,
-        False,
-    ]
+    folds = menu, other, page.locator(".changes")
+    assert [each.evaluate("(fold) => fold.open") for each in folds] == [True, False, False]
 
 
 def test_scrolling_is_kept(open_page: PageOpener, table: str, cluster: str) -> None:

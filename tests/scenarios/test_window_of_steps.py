@@ -78,6 +78,7 @@ def test_a_report_fits_its_window(open_page: PageOpener, reports: dict[str, Path
         assert step_shown(page) >= (70 if kind == "relay" else 1)
         assert misfits(page) == [], width
         assert is_in_view(page.locator(".steps [aria-current]")), width
+        page.close()
 
 
 def test_the_arrow_keys_work_after_any_click(open_page: PageOpener, reports: dict[str, Path]) -> None:
