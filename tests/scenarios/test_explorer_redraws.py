@@ -263,14 +263,14 @@ def test_answers_are_in_view(open_page: PageOpener, cluster: str, width: int) ->
 def test_a_wrong_address_offers_to_start_again(open_page: PageOpener, table: str) -> None:
     """The page says what is wrong, both when it is loaded and when only the address changes."""
     page = open_page(f"{table}#8@0")
-    assert "step 0: there is no choice 8 Start again" in text_of(page)
+    assert "there is no start 9: the system has 1 start Start again" in text_of(page)
 
     click(page.get_by_text("Start again"))
     assert "What happens next" in text_of(page)
-    assert "there is no choice" not in text_of(page)
+    assert "there is no start" not in text_of(page)
 
     page.goto(f"{table}#0.nonsense")
-    assert "choices should be a list of numbers Start again" in text_of(settled(page))
+    assert "the steps of an address should be whole numbers Start again" in text_of(settled(page))
 
 
 def test_a_wrong_start_does_not_reach_the_address(open_page: PageOpener, cluster: str) -> None:

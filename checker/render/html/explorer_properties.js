@@ -1,7 +1,9 @@
 // The explorer's list of properties. Those that need attention stay in view, and those that hold are folded.
 
 const STATES = { error: "bad", broken: "bad", reached: "good", "breaks later": "waiting", "not yet": "waiting", "true now": "", holds: "good" };
-const SAYS = { broken: "False: ", "not yet": "Not yet true: " };
+
+/** The words before a claim. A broken one may be true again by now. */
+const leadOf = (one) => ({ broken: `False at step ${one.at}: `, "not yet": "Not yet true: " })[one.state] || "";
 
 const isHolding = ([one]) => one.state === "holds" || one.state === "true now";
 
@@ -26,5 +28,5 @@ function propertyEntry(alike) {
     element("span", { class: "really" }, one.state), " ", element("strong", null, one.name), " ",
     element("small", null, names.length > 2 ? `${names.length} objects` : names.join(", ")), " ",
     one.saved && one.at !== view.at && element("button", { type: "button", "data-key": `show ${one.name} ${one.object}`, onclick }, `Show step ${one.at}`),
-    element("p", null, one.says ? `${SAYS[one.state] || ""}${one.says}${blamed}` : one.doc));
+    element("p", null, one.says ? `${leadOf(one)}${one.says}${blamed}` : one.doc));
 }
