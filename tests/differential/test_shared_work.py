@@ -2,7 +2,7 @@
 
 import pickle
 from collections import Counter
-from collections.abc import Sequence
+from collections.abc import Callable, Sequence
 
 import attrs
 import pytest
@@ -10,10 +10,11 @@ from support.harness.effort import for_drawn, minimum
 from support.kubernetes import builder
 from support.kubernetes.small_clusters import SmallCluster, small, small_clusters
 
-from clusterproof import Bounds
+from clusterproof import Bounds, Table
 from clusterproof.checker.k8s.events.catalogue import EVENTS_OF_ALL
 from clusterproof.checker.k8s.recovery.plan import EventPlan
 from clusterproof.checker.k8s.recovery.searches.event_search import EventResult, EventSearch
+from clusterproof.checker.request.subject import Preparation
 from clusterproof.checker.results.verdict import Verdict
 from clusterproof.checker.running.one_check import OneCheck
 from clusterproof.checker.search.engines import choice
@@ -21,6 +22,8 @@ from clusterproof.checker.testing.building import source_of
 from clusterproof.models.kubernetes.api.traffic import Backend, Sender, Traffic
 from clusterproof.models.kubernetes.check_scope import Scope
 from clusterproof.models.kubernetes.model import ClusterModel, KnownModels
+from clusterproof.models.kubernetes.setup.initial.deployed import StableStates
+from clusterproof.models.kubernetes.state import Cluster
 from clusterproof.models.kubernetes.state.user_actions import UserActions
 from clusterproof.runtime import shared_evaluations
 from clusterproof.runtime.compiled import Compiled
@@ -100,13 +103,25 @@ class Repetition:
 
     def _placements(self, model, *some, **others):
         states, found = self._initial(model, *some, **others)
-        if found is not None and self._is_shared(found, object()):
-            own, again = self._initial(attrs.evolve(model), *some, **others)
-            same = [attrs.evolve(each, scope=model.constants) for each in own]
-            self._compare(
-                "placements", ([*states], attrs.evolve(found, states=())), (same, attrs.evolve(again, states=()))
+        if found is not None and (self._is_shared(found, object()) or others["deploying"] is not model):
+            alone = attrs.evolve(model)
+            own, again = self._initial(
+                alone, some[0], within(others["max_states"]), some[2], **others | {"deploying": alone}
             )
+            same = [attrs.evolve(each, scope=model.constants) for each in own]
+            self._compare("placements", described(states, found), described(same, again))
         return states, found
+
+
+def within(max_states: int | None) -> Callable[[int], bool]:
+    """Return a bound on the search for placements that remembers no earlier search."""
+    return lambda states: max_states is None or states <= max_states
+
+
+def described(states: Sequence[Cluster], found: StableStates) -> object:
+    """Return all that a search learns from its placements. `==` ignores the spare ids of a table."""
+    ids = [[each.ids for each in attrs.astuple(c, recurse=False) if isinstance(each, Table)] for c in states]
+    return [*states], ids, attrs.evolve(found, states=len(found.states))
 
 
 def differences_in(searches: Sequence[EventSearch], patch: pytest.MonkeyPatch, counts: Counter) -> list[str]:
@@ -138,13 +153,63 @@ def test_drawn_clusters_get_the_same_results(monkeypatch: pytest.MonkeyPatch) ->
 
 @pytest.mark.parametrize("cluster", [WEB, DISKS, GUARDED], ids=["a budget", "disks in zones", "a webhook"])
 def test_aimed_clusters_get_the_same_results(cluster: SmallCluster, monkeypatch: pytest.MonkeyPatch) -> None:
-    """The four faults of each group search for placements once."""
+    """The events of each group search for placements once."""
     counts, searches = Counter(), searches_of(cluster)
 
     assert differences_in(searches, monkeypatch, counts) == []
-    assert (
-        counts["placements"] >= 2 * (len(FAULTS) - 1) * sum(each.question.start == FAULTS[0] for each in searches) > 0
-    )
+    assert counts["placements"] >= 2 * (len(searches) - len({each.group for each in searches})) > 0
+
+
+def placement_differences(cluster: SmallCluster, patch: pytest.MonkeyPatch, counts: Counter) -> list[str]:
+    """Compare the placements of each rollout and drain with those that its own model finds."""
+    with patch.context() as inner:
+        repetition = Repetition(inner)
+        for search in searches_of(cluster, ("rollout", "drain")):
+            search.plan.subject_for(search.request, Preparation(bounds=BOUNDS, known_models=search.plan.known_models))
+    counts.update(repetition.counts)
+    return repetition.differences
+
+
+def test_rollouts_and_drains_get_their_own_placements(monkeypatch: pytest.MonkeyPatch) -> None:
+    """The model without the user finds the same states, in the same order."""
+    counts = Counter()
+
+    @for_drawn(10, small_clusters())
+    def compare(cluster: SmallCluster) -> None:
+        assert placement_differences(cluster, monkeypatch, counts) == []
+
+    compare()
+    assert counts["placements"] >= minimum(10)
+
+
+@pytest.mark.parametrize(("states", "is_complete"), [(BOUNDS.states, True), (40, False)])
+def test_a_group_searches_its_placements_once(states: int, is_complete: bool, monkeypatch: pytest.MonkeyPatch) -> None:
+    """That also holds if the bound on states stops that search, and each event still gives this reason."""
+    searches, bounds = searches_of(WEB, ("rollout", "drain", "crash-container")), Bounds(states=states)
+    begun, deployed = [], ClusterModel._deployed
+    alone, known = [result_of(each, KnownModels(), bounds) for each in searches], KnownModels()
+    monkeypatch.setattr(ClusterModel, "_deployed", lambda *a, **k: begun.append(a) or deployed(*a, **k))
+
+    assert [result_of(each, known, bounds) for each in searches] == alone
+    assert {not each.incomplete for each in alone} == {is_complete}
+    assert len(begun) == 1
+
+
+def test_placements_that_time_has_cut_short_are_searched_again() -> None:
+    """The next search may have more time."""
+    search, *_ = searches_of(WEB, FAULTS)
+    known = KnownModels()
+    late = Preparation(bounds=attrs.evolve(BOUNDS, seconds=1e-9), known_models=known)
+
+    assert search.plan.subject_for(search.request, late).incomplete
+    assert not result_of(search, known).incomplete
+
+
+def test_scores_keep_the_placements_of_a_rollout_apart(monkeypatch: pytest.MonkeyPatch) -> None:
+    """The second revision of a StatefulSet makes its rollout begin in more placements than its drain."""
+    cluster = small("ordered 2 min-ready", workers=2, scheduler="highest-score")
+
+    assert placement_differences(cluster, monkeypatch, Counter()) == []
 
 
 def test_traces_are_the_same(monkeypatch: pytest.MonkeyPatch) -> None:
@@ -222,6 +287,17 @@ def test_an_unrecorded_input_is_noticed(monkeypatch: pytest.MonkeyPatch) -> None
     monkeypatch.setattr(Recorder, "begin_branch", marking)
 
     assert "actions" in differences_in(searches_of(SINGLE, ["crash-node", "reboot-node"]), monkeypatch, Counter())
+
+
+def test_placements_of_another_cluster_are_noticed(monkeypatch: pytest.MonkeyPatch) -> None:
+    """If the deploying model had another scheduler, a rollout would lack placements."""
+
+    def with_scores(model: ClusterModel, _: KnownModels) -> ClusterModel:
+        return attrs.evolve(model, scope=attrs.evolve(model.scope, scheduler="highest-score"))
+
+    monkeypatch.setattr(ClusterModel, "deploying", with_scores)
+
+    assert "placements" in placement_differences(WEB, monkeypatch, Counter())
 
 
 def test_a_forgotten_field_is_noticed(monkeypatch: pytest.MonkeyPatch) -> None:
