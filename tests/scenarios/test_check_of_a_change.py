@@ -103,6 +103,7 @@ CHANGED: dict[str, tuple[Objects, Objects]] = {
     "declared need": ([WEB, app("cart")], [workload(marks=said(needs="cart: start")), app("cart")]),
     "argument that elects a leader": ([WEB], [workload("web", {"args": ["--leader-elect"]})]),
     "right to write Leases": ([WEB], [WEB, *LEASES]),
+    "shared allowances": ([app(replicas=15)], [app(replicas=15), app("cart", replicas=15)]),
     "new webhook": ([WEB, app("cart")], [WEB, app("cart"), GUARD]),
     "pods of a webhook": ([WEB, app("cart", replicas=2), GUARD], [WEB, app("cart", replicas=1), GUARD]),
     "node": tuple([workload("web", requests(cpu=1)), node("a", size={"cpu": cpu})] for cpu in (2, 1)),

@@ -27,6 +27,7 @@ from support.kubernetes.builder import (
 )
 
 from clusterproof.checker.answering import check_trials
+from clusterproof.checker.k8s.cluster import whole
 from clusterproof.checker.k8s.recovery.searches import large_searches
 from clusterproof.checker.k8s.simulator.simulation import Simulation
 from clusterproof.checker.reports.terminal import progress
@@ -110,6 +111,48 @@ def test_more_pods_get_fewer_states(check, monkeypatch, words, lines, word):
 
     assert (run.code, run.cell("web", "rollout")["shown"], run.cell("cart", "rollout")["shown"]) == (0, word, "PROVED")
     assert (20 in [each["states"] for each in run.data["explorations"]]) == (word == "simulated")
+
+
+@pytest.fixture
+def spare_allowances(check, monkeypatch):
+    """Let LARGE count as large, and let its rollout need more than two allowances, and less than four."""
+    needed = sum(each["states"] for each in check("", LARGE, lines=IN_FULL).data["explorations"])
+    monkeypatch.setattr(whole, "MANY_REPLICAS", 6)
+    monkeypatch.setattr(large_searches, "MAX_STATES", 5000)
+    monkeypatch.setattr(large_searches, "MAX_WORK", 6 * (needed // 3))
+    return needed // 3
+
+
+@pytest.mark.slow
+@pytest.mark.parametrize(
+    ("words", "others", "allowances"),
+    [
+        ("", [SMALL], None),
+        ("", [workload("cart", replicas=6)], 2),
+        ("--workload web", [workload("cart", replicas=6)], 2),
+        ("--workload web", [workload(name, replicas=6) for name in ("a", "b", "c", "d")], 1),
+        ("--orders all", [], 5),
+    ],
+)
+def test_few_large_workloads_get_the_spare_allowances(check, spare_allowances, words, others, allowances):
+    """Small workloads take none, a selection frees none, and the general engines keep their own factor."""
+    run = check(words, LARGE, *others)
+
+    assert run.cell("web", "rollout")["shown"] == ("simulated" if allowances else "PROVED")
+    assert not allowances or allowances * spare_allowances in [each["states"] for each in run.data["explorations"]]
+
+
+@pytest.mark.slow
+@pytest.mark.usefixtures("spare_allowances")
+def test_the_cores_change_no_cell(check):
+    """Each process finds the placements and the allowances for itself."""
+    Path("app.yaml").write_text(as_text(LARGE, SMALL))
+    words = "check", "--event=rollout", "--event=container-crash", "--json=out.json"
+    one, two = (run_command(*words, f"--cores={cores}").data for cores in (1, 2))
+
+    assert one["cells"] == two["cells"]
+    assert [each["states"] for each in one["explorations"]] == [each["states"] for each in two["explorations"]]
+    assert {each["shown"] for each in one["cells"]} == {"PROVED"}
 
 
 @pytest.mark.slow
@@ -324,10 +367,10 @@ def test_a_fix_whose_cell_is_simulated_is_still_one(check, monkeypatch):
 
 @pytest.mark.slow
 def test_a_trial_rules_out_no_harm_that_it_has_only_simulated(check, monkeypatch):
-    """The drain is proved with the new budget, but the rollout is too large."""
+    """The drain is proved with the new budget, but the reboot of a worker is too large."""
     monkeypatch.setattr(large_searches, "MAX_STATES", 400)
 
-    run = check("--event rollout --event upgrade", LARGE, budget(minAvailable=6))
+    run = check("--event worker-lost --event upgrade", LARGE, budget(minAvailable=6))
 
     assert "is PROVED for web. The trial could not decide whether the fix breaks replicas-c" in run.screen
 

@@ -34,7 +34,8 @@ MAX_STATES = 20_000
 MAX_WORK = 280_000
 """The same in states times pods, because each pod makes a state more expensive.
 
-Up to 14 pods keep all their states. That is about the largest Deployment whose rollout or reboot fits in them.
+Up to 14 pods keep all their states. The reboot of a plain Deployment fits up to 33 replicas, and with all
+`ALLOWANCES_OF_A_RUN` up to 53, where `MAX_STATES` ends it.
 """
 GENERAL_STATES_FACTOR = 10
 """Both count the states of the engine `termination`. The general engines find about this many for the same work."""
@@ -78,21 +79,23 @@ def allowance_of(request: Request, question: Question, bounds: Bounds) -> tuple[
     return bounds, None
 
 
-def with_allowed_work(request: Request, subject: Subject, *, counts_pods: bool) -> System[Any]:
+def with_allowed_work(plan: EventPlan, group: WorkloadGroup, subject: Subject, *, counts_pods: bool) -> System[Any]:
     """The system of a search that the setting may end, with fewer states the more each of them costs.
 
     A bound on states that the user has given stays. The placements are found before, because all events share them.
     """
     system = subject.system
-    if request.bounds.get("states") or system.bounds.states != MAX_STATES:
+    if plan.request.bounds.get("states") or system.bounds.states != MAX_STATES:
         return system
     pods = max(1, len(system.initial_states[0].pods))
-    if counts_pods:
-        system = attrs.evolve(system, bounds=attrs.evolve(system.bounds, states=min(MAX_STATES, MAX_WORK // pods)))
+    own = min(MAX_STATES, MAX_WORK // pods) if counts_pods else MAX_STATES
     if subject.incomplete:  # without all placements, more states would prove nothing
-        return system
-    factor = GENERAL_STATES_FACTOR * MAX_GENERAL_PODS // max(pods, MAX_GENERAL_PODS)
-    return attrs.evolve(system, general_states_factor=max(1, factor))
+        return attrs.evolve(system, bounds=attrs.evolve(system.bounds, states=own))
+    states = max(own, min(MAX_STATES, plan.allowances_of(group) * MAX_WORK // pods))
+    # The general engines get no further allowances, because a few times the states would hardly prove a replica more.
+    general = own * max(1, GENERAL_STATES_FACTOR * MAX_GENERAL_PODS // max(pods, MAX_GENERAL_PODS))
+    bounds = attrs.evolve(system.bounds, states=states)
+    return attrs.evolve(system, bounds=bounds, general_states_factor=general / max(states, 1))
 
 
 def exceeding_the_model(plan: EventPlan, group: WorkloadGroup) -> StopReason:
