@@ -7,7 +7,7 @@ from collections.abc import Sequence
 from attrs import field
 
 from clusterproof.checker.search.engines.learned.loops.kernel_pieces import ANSWER
-from clusterproof.checker.search.engines.learned.pieces.cache import Learned
+from clusterproof.checker.search.engines.learned.pieces.batches import Learned
 from clusterproof.checker.search.engines.learned.pieces.statements import Statements
 from clusterproof.checker.search.engines.learned.trees.transitions import Transitions
 from clusterproof.checker.search.native_walks.following import AWAITED_EXHAUSTED, AWAITED_STEP, EXHAUSTED, PLAIN_STEP

@@ -7,7 +7,7 @@ from typing import Any
 
 from clusterproof.checker.search.engines.learned.learning.learner import Learner
 from clusterproof.checker.search.engines.learned.loops.kernel_pieces import ANSWER
-from clusterproof.checker.search.engines.learned.pieces.cache import Learned
+from clusterproof.checker.search.engines.learned.pieces.batches import Learned
 from clusterproof.checker.search.engines.learned.pieces.statements import Statements
 from clusterproof.checker.search.shared.monitor import Finding
 from clusterproof.data_classes import define

@@ -6,5 +6,7 @@ rules of the language stand in one place. A change must keep the steps and claim
 in the same order. See docs/adr/learned-engine.md.
 
 - `cache.py` has the trees, and learns their holes. `following.py` runs them on many rows.
-- `statements.py` makes the pieces of a function, and `variables.py` numbers the values of its variables.
+- `statements.py` cuts the functions, `functions.py` keeps their pieces, and `variables.py` numbers their variables.
+- `statement_loop.py` runs a statement on one of the `batches.py`. `action_statements.py` and `property_statements.py`
+  make the leaf of each run.
 """

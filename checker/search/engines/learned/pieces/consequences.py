@@ -13,7 +13,8 @@ from attrs import field
 from numpy.typing import NDArray
 
 from clusterproof.checker.search.engines.learned.loops.kernel_pieces import ANSWER, FIRST_WRITE, ROOT, STEP
-from clusterproof.checker.search.engines.learned.pieces.cache import Learned, PieceCache
+from clusterproof.checker.search.engines.learned.pieces.batches import Learned
+from clusterproof.checker.search.engines.learned.pieces.cache import PieceCache
 from clusterproof.checker.search.engines.learned.pieces.following import Followed
 from clusterproof.checker.search.engines.learned.trees.effects import AWAITED, RENUMBERS
 from clusterproof.checker.search.engines.learned.trees.transitions import footprint

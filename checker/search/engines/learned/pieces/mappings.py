@@ -8,8 +8,10 @@ from typing import Any
 from attrs import field
 
 from clusterproof.checker.search.engines.learned.loops.kernel_pieces import ANSWER
-from clusterproof.checker.search.engines.learned.pieces.cache import Learned, PieceCache
-from clusterproof.checker.search.engines.learned.pieces.statements import ASK_WHOLE, Statements
+from clusterproof.checker.search.engines.learned.pieces.batches import Learned
+from clusterproof.checker.search.engines.learned.pieces.cache import PieceCache
+from clusterproof.checker.search.engines.learned.pieces.functions import ASK_WHOLE
+from clusterproof.checker.search.engines.learned.pieces.statements import Statements
 from clusterproof.checker.search.shared.images import Images
 from clusterproof.claims import Property, Through
 from clusterproof.data_classes import define, frozen

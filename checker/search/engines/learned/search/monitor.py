@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+from collections.abc import Sequence
 from contextlib import suppress
 from typing import Any
 
@@ -9,7 +10,7 @@ import numpy as np
 from attrs import field
 from numpy.typing import NDArray
 
-from clusterproof.checker.interrupts import was_interrupted
+from clusterproof.checker.interrupts import deferred_interrupts, was_interrupted
 from clusterproof.checker.results.stop_reason import INTERRUPTED, seconds_bound
 from clusterproof.checker.search.engines.learned.learning.cuts import FAILED, MAX_ROWS, Cuts
 from clusterproof.checker.search.engines.learned.learning.learner import Learner
@@ -60,8 +61,8 @@ class TreeMonitor:
             part = rows[start : start + MISSES]
             todo, values = np.arange(len(part), dtype=np.int32), np.zeros((len(findings), len(part)), np.uint8)
             self._check_with_trees(part, first + start, todo, values, output)
-            with suppress(Cut):
-                self._check_in_pieces(part, first + start, values)
+            with suppress(Cut), deferred_interrupts() as interrupted:
+                self._check_in_pieces(part, first + start, values, interrupted)
             liveness_values[:, start : start + len(part)] = values[is_liveness]
         self._report_states()
         self.add_liveness_values(liveness_values)
@@ -107,12 +108,14 @@ class TreeMonitor:
             for (index, root), row in zip(first_holes[:, :2].tolist(), texts, strict=True):
                 self._learn_state(root, row, first + index)
 
-    def _check_in_pieces(self, rows: NDArray[Any], first: int, values: NDArray[np.uint8]) -> None:
+    def _check_in_pieces(
+        self, rows: NDArray[Any], first: int, values: NDArray[np.uint8], interrupted: Sequence[bool]
+    ) -> None:
         """Evaluate the properties that were cut, on every row. Raises Cut when the time is over."""
         learner, judgements = self.learner, self.learner.state_judgements
 
         def pause(_row: int) -> None:
-            if was_interrupted():
+            if interrupted:  # `was_interrupted` takes as long as a statement
                 raise Cut(INTERRUPTED, by_chance=True)
             if learner.options.is_late:
                 raise Cut(seconds_bound(learner.options.bounds.seconds or 0), by_chance=True)

@@ -1,0 +1,60 @@
+"""The rows on which pieces have to run, in a form in which one loop can take many of them."""
+
+from __future__ import annotations
+
+from collections.abc import Callable, Collection, Sequence
+
+import numpy as np
+from attrs import Factory
+from numpy.typing import NDArray
+
+from clusterproof.data_classes import define
+from clusterproof.runtime.folds import Folds
+
+PAUSE_EVERY = 16
+
+Learned = tuple[Collection[int], Folds | None, Sequence[int]]
+"""The result of a piece: the registers that it read, in order; its folds, if any; and its leaf (see `PieceTrees`)."""
+
+
+@define(eq=False)
+class Batch:
+    """Some rows of registers, by column, and the parts of `Learned` for each row that has run."""
+
+    rows: list[str]
+    afters: list[str]
+    column: Callable[[int], list[int]]
+    """Returns the values of a register."""
+    pause: Callable[[int], None]
+    """As for `PieceCache.learn`, with an index into this batch."""
+    reads: list[Collection[int]] = Factory(list)
+    leaves: list[Sequence[int]] = Factory(list)
+    folds: dict[int, Folds] = Factory(dict)
+    new_lines: list[int] = Factory(list)
+    """The runs that reached a line for the first time, which may depend on the order of a set."""
+
+    @staticmethod
+    def of(registers: NDArray[np.int32], slots: int, pause: Callable[[int], None]) -> Batch:
+        """A batch without results. registers: [rows, registers]."""
+        text = registers[:, : 2 * slots].tobytes().decode("utf-32-le", "surrogatepass")
+        rows = [text[at : at + slots] for at in range(0, len(text), slots)] if slots else [""] * 2 * len(registers)
+        return Batch(rows[::2], rows[1::2], lambda register: registers[:, register].tolist(), pause)
+
+    def only(self, at: int) -> Batch:
+        """A new batch with one of the rows."""
+        return Batch([self.rows[at]], [self.afters[at]], lambda register: [self.column(register)[at]], lambda _: None)
+
+
+class BatchPiece:
+    """A piece that runs on many rows at once. It raises no error of the specification, so their order is free."""
+
+    __slots__ = ()
+
+    def learn_all(self, batch: Batch) -> None:
+        """Run on each row of a batch, and add the results to it."""
+        raise NotImplementedError
+
+    def learn(self, row: str, after: str, registers: Sequence[int]) -> Learned:
+        """Run on a single row."""
+        self.learn_all(batch := Batch([row], [after], lambda register: [registers[register]], lambda _: None))
+        return batch.reads[0], batch.folds.get(0), batch.leaves[0]
