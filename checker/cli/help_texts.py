@@ -124,6 +124,7 @@ exit codes:
 
 EXPLORER = """\
 examples:
+  clusterproof explorer hello-server         stop the control plane, and see what keeps running
   clusterproof explorer -f k8s/              your own manifests: what if this worker fails now?
   clusterproof explorer bridge.py:system     any specification
   clusterproof explorer traces/web.json      go on where a trace ends
