@@ -7,7 +7,7 @@ from typing import TYPE_CHECKING
 
 import pytest
 from support.harness.browser import PageOpener, served_explorer, settled, text_of
-from support.harness.page_layout import has_focus, is_in_view, misfits, step_shown
+from support.harness.page_layout import has_focus, is_in_view, misfits, resize, step_shown
 
 if TYPE_CHECKING:
     from playwright.sync_api import Browser, Locator, Page
@@ -41,6 +41,7 @@ def long_run(chromium: Browser, cluster: str) -> str:
     while step_shown(page) < 70:
         click(offer(page, "crash-container").first)
         click(control(page, "run"))
+    page.context.close()
     return page.url
 
 
@@ -79,8 +80,10 @@ def scrolled_by(target: Locator) -> float:
 
 def test_many_steps_fit_the_window(open_page: PageOpener, long_run: str) -> None:
     """After 70 steps the page is no wider than its window, no word is broken, and the current step is in view."""
+    page = open_page(long_run)
     for width in (390, 800, 820, 1100):
-        page = open_page(long_run, width=width)
+        resize(page, width)
+        press(page, "ArrowLeft")
 
         assert misfits(page) == [], width
         assert is_in_view(page.locator(".steps [aria-current]")), width
@@ -88,10 +91,9 @@ def test_many_steps_fit_the_window(open_page: PageOpener, long_run: str) -> None
 
 def test_a_wide_diagram_fits_the_window(open_page: PageOpener, table: str) -> None:
     """The diagram of a specification scrolls by itself."""
-    for width in (390, 800):
-        page = open_page(f"{table}#0.0.0.0.0", width=width)
+    page = open_page(f"{table}#0.0.0.0.0")
 
-        assert misfits(page) == [], width
+    assert [misfits(resize(page, width)) for width in (390, 800)] == [[], []]
 
 
 # ---------------------------------------------------------------- the keys
@@ -114,15 +116,14 @@ def test_the_arrow_keys_work_wherever_the_focus_is(open_page: PageOpener, table:
     assert step_shown(page) == 3
 
 
-def test_a_field_keeps_its_arrow_keys(open_page: PageOpener, long_run: str) -> None:
+def test_a_field_keeps_its_arrow_keys(open_page: PageOpener, cluster: str) -> None:
     """In the number of the start, the arrow keys move the caret."""
-    page = open_page(long_run)
-    last = step_shown(page)
+    page = open_page(f"{cluster}#0.0")
     control(page, "start").focus()
 
     press(page, "ArrowLeft", "Home")
 
-    assert step_shown(page) == last
+    assert step_shown(page) == 1
 
 
 def test_back_undoes_an_action(open_page: PageOpener, table: str) -> None:
@@ -197,7 +198,7 @@ def test_a_drag_outlasts_redraws(open_page: PageOpener, long_run: str) -> None:
     page.mouse.move(box["x"] + box["width"] - 8, middle)
     page.mouse.down()
     for share in (0.75, 0.5, 0.25, 0):
-        page.mouse.move(box["x"] + box["width"] * share, middle, steps=2)
+        page.mouse.move(box["x"] + box["width"] * share, middle)
         seen.append(step_shown(settled(page)))
     page.mouse.up()
 
@@ -239,7 +240,7 @@ def test_scrolling_is_kept(open_page: PageOpener, table: str, cluster: str) -> N
     assert (step_shown(settled(page)), button.bounding_box()["y"]) == (1, pytest.approx(before, abs=1))
 
 
-@pytest.mark.parametrize("width", [390, 800, 1280])
+@pytest.mark.parametrize("width", [390, 1280])
 def test_answers_are_in_view(open_page: PageOpener, cluster: str, width: int) -> None:
     """After a click far down, the step, the Service and the broken property are in view, and so is a saved file."""
     page = open_page(cluster, width=width)

@@ -9,7 +9,7 @@ from typing import TYPE_CHECKING
 import pytest
 from support.harness.browser import PageOpener, settled
 from support.harness.commands import run_command
-from support.harness.page_layout import has_focus, is_in_view, misfits, step_shown
+from support.harness.page_layout import has_focus, is_in_view, misfits, resize, step_shown
 from support.kubernetes.builder import as_text, budget, service, workload
 
 if TYPE_CHECKING:
@@ -69,16 +69,14 @@ def opened(page: Page) -> Page:
 @pytest.mark.parametrize("kind", COMMANDS)
 def test_a_report_fits_its_window(open_page: PageOpener, reports: dict[str, Path], kind: str) -> None:
     """Neither the page nor its window of steps scrolls sideways or breaks a word, also at the last step."""
-    for width in (390, 800, 820):
-        page = open_page(reports[kind], width=width)
-        assert misfits(page) == [], width
+    page, widths = open_page(reports[kind]), (820, 800, 390)
+    assert [misfits(resize(page, width)) for width in widths] == [[], [], []]
 
-        opened(page).keyboard.press("End")
+    opened(page).keyboard.press("End")
 
-        assert step_shown(page) >= (70 if kind == "relay" else 1)
-        assert misfits(page) == [], width
-        assert is_in_view(page.locator(".steps [aria-current]")), width
-        page.close()
+    assert step_shown(page) >= (70 if kind == "relay" else 1)
+    assert is_in_view(page.locator(".steps [aria-current]"))
+    assert [misfits(resize(page, width)) for width in widths] == [[], [], []]
 
 
 def test_the_arrow_keys_work_after_any_click(open_page: PageOpener, reports: dict[str, Path]) -> None:

@@ -93,7 +93,7 @@ function keepingPlace(change) {
 function showWrongAddress() {
   view = null;
   main.replaceChildren(element("section", { class: "lost", role: "alert" },
-    element("h2", null, "The steps in this address cannot be shown"), element("p", null, status.textContent),
+    element("h2", null, "These steps cannot be shown"), element("p", null, status.textContent),
     element("button", { type: "button", onclick: () => go([0]) }, "Start again")));
   status.textContent = "";
   saves.replaceChildren();

@@ -9,13 +9,13 @@ function drawSvg([tag, attributes, children]) {
 
 const drawWhole = (picture) => element("div", { class: "lanes", tabindex: 0 }, drawSvg(picture.svg));
 
-/** The rows of a picture below headings that stay in view, with one step marked. onpick receives the step that is clicked. */
-function drawDiagram({ svg: [tag, whole, children], headings, rows }, now, onpick) {
+/** The rows of a picture below headings that stay in view. onpick receives the step that is clicked. */
+function drawDiagram({ svg: [tag, whole, children], headings, rows }, onpick) {
   const part = (top, bottom, more) => drawSvg([tag, { ...whole, viewBox: `0 ${top} ${whole.width} ${bottom - top}`, height: bottom - top, ...more }, children]);
   const body = part(headings[1], whole.height);
   body.append(...rows.map(([top, bottom], number) => shape("rect",
-    { class: number === now ? "row current" : "row", x: 1, y: top + 1, width: whole.width - 2, height: bottom - top - 2, onclick: () => onpick(number) })));
-  return element("div", { class: "lanes diagram", "data-key": "diagram", tabindex: 0 }, part(...headings, { class: "headings", "aria-hidden": "true" }), body);
+    { class: "row", x: 1, y: top + 1, width: whole.width - 2, height: bottom - top - 2, onclick: () => onpick(number) })));
+  return element("div", { class: "lanes diagram", tabindex: 0 }, part(...headings, { class: "headings", "aria-hidden": "true" }), body);
 }
 
 // ---------------------------------------------------------------- steps
@@ -82,6 +82,7 @@ class StoryView {
     this.steps = element("ol", { class: "steps", tabindex: -1, "aria-label": "Steps" });
     this.heading = element("div", { class: "now", "aria-live": "polite" });
     this.services = element("div", { class: "services" });
+    this.trace = element("div", { class: "trace" });
     this.state = element("div", { class: "state" });
     this.view = element("div", { class: "story", tabindex: -1 }, this.steps,
       element("div", { class: "moment" },
@@ -89,16 +90,16 @@ class StoryView {
           element("div", { class: "toolbar" }, element("div", { class: "controls" }, this.back, this.slider, this.next), tools),
           this.heading, this.services),
         element("div", { class: "panes" },
-          element("div", { class: "pane", tabindex: 0, role: "group", "aria-label": "After this step" }, this.state, below), beside)));
+          element("div", { class: "pane", tabindex: 0, role: "group", "aria-label": "After this step" }, this.trace, this.state, below), beside)));
   }
 
   /** Shows a step of a story, which may be another one than before. The view has to be in the page. */
   tell(story, step) {
-    if (!same(story.frames, this.story?.frames)) this.now = null;
-    this.story = story;
-    this.last = story.frames.length - 1;
-    this.states = statesOf(story.frames);
-    this.worth = worthShowing(this.states);
+    if (!same(story, this.story)) {
+      Object.assign(this, { story, now: null, last: story.frames.length - 1, states: statesOf(story.frames) });
+      this.worth = worthShowing(this.states);
+      this.drawTrace();
+    }
     this.show(Math.min(step, this.last));
   }
 
@@ -122,7 +123,15 @@ class StoryView {
     this.drawControls();
     this.drawSteps();
     this.drawMoment();
+    this.trace.querySelectorAll(".row").forEach((row, number) => row.classList.toggle("current", number === step));
     if (hasMoved) this.revealStep();
+  }
+
+  /** A specification begins with the picture of all its steps, which is too large to draw again for each of them. */
+  drawTrace() {
+    const { picture, frames } = this.story;
+    if (!picture || isPicture(this.states[0])) redraw(this.trace);
+    else redraw(this.trace, picture.rows.length === frames.length ? drawDiagram(picture, (step) => this.move(step)) : drawWhole(picture));
   }
 
   drawControls() {
@@ -153,10 +162,7 @@ class StoryView {
       redraw(this.services, keys.some(isService) && drawPicture(state, before, new Set(keys.filter(isService))));
       redraw(this.state, drawPicture(state, before, new Set(keys.filter((key) => !isService(key))), this.menu), this.wholeChoice(),
         picture && drawWhole(picture), changes.length > 0 && changeTable(changes));
-    } else {
-      const diagram = picture?.rows.length === frames.length && drawDiagram(picture, this.now, (step) => this.move(step));
-      redraw(this.state, diagram || (picture && drawWhole(picture)), drawFields(state, before, new Set(keys)), this.wholeChoice());
-    }
+    } else redraw(this.state, drawFields(state, before, new Set(keys)), this.wholeChoice());
   }
 
   wholeChoice() {
@@ -170,7 +176,7 @@ class StoryView {
 
   revealStep() {
     reveal(this.steps, this.steps.children[this.now]);
-    const diagram = this.state.querySelector(".diagram");
+    const diagram = this.trace.querySelector(".diagram");
     if (diagram) reveal(diagram, diagram.querySelector(".current"), diagram.firstChild.getBoundingClientRect().height);
   }
 }

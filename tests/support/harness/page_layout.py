@@ -4,6 +4,8 @@ from __future__ import annotations
 
 from typing import TYPE_CHECKING
 
+from support.harness.browser import settled
+
 if TYPE_CHECKING:
     from playwright.sync_api import Locator, Page
 
@@ -27,6 +29,12 @@ _BROKEN_WORDS = """() => {
 
 _IS_IN_VIEW = """(target) => [...target.getClientRects()].map(({ left, top, right, bottom }) =>
   [[left + 2, top + 3], [right - 2, bottom - 3]].every(([x, y]) => target.contains(document.elementFromPoint(x, y))))"""
+
+
+def resize(page: Page, width: int) -> Page:
+    """Return a page in a window of another width, which is cheaper than a new page."""
+    page.set_viewport_size({**page.viewport_size, "width": width})
+    return settled(page)
 
 
 def misfits(page: Page) -> list[str]:
