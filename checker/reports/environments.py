@@ -140,7 +140,7 @@ class Environments:
             [
                 [*top, *others],
                 *diagnostic_sections(self._diagnostics(), terminal),
-                [line for each in self._passages() for line in terminal.paragraph(each, INDENT)],
+                [line for each in self._passages() for line in terminal.paragraph(": ".join(each), INDENT)],
                 ["Tables and details: -v, or --environment NAME", self.conclusion.exit_line()],
             ]
         )
@@ -152,11 +152,11 @@ class Environments:
         own = ((name, each.diagnostics) for name, each in self._summaries().items())
         return merged_diagnostics([News(items=[NewsItem(diagnostic=e, environments=(n,)) for e in d]) for n, d in own])
 
-    def _passages(self) -> list[str]:
+    def _passages(self) -> list[tuple[str, str]]:
         """Each once, with its environments unless it holds in all."""
-        said = grouped((text, name) for name, each in self._summaries().items() for text in each.passages)
-        everywhere = len(self.shown)
-        return [f"In {listed(names)}: " * (len(names) < everywhere) + text for text, names in said.items()]
+        said = grouped((passage, name) for name, each in self._summaries().items() for passage in each.passages)
+        count = len(self.shown)
+        return [(f"In {listed(own)}: " * (len(own) < count) + heading, text) for (heading, text), own in said.items()]
 
     def _comment(self) -> Summary:
         first, *further = self._summaries().values()
@@ -189,9 +189,17 @@ class Environments:
     def _document(self) -> Document:
         from clusterproof.checker.reports.files.html_environments import joined_document  # only --html needs it
 
-        remarks = self._lines() if len(self.shown) > 1 else []
-        first = next(iter(self.reports.values()))
-        return joined_document(first, self.shown, self._headline(), " ".join([*remarks, *self._others()]))
+        joined = joined_document(next(iter(self.reports.values())), self.shown)
+        if len(self.shown) == 1:
+            subtitle = " ".join(filter(None, (*self._others(), joined.subtitle)))
+            return evolve(joined, headline=self._headline(), subtitle=subtitle)
+        return evolve(
+            joined,
+            headline=self._headline(),
+            subtitle="\n".join([*self._lines(), *self._others()]),
+            passages=tuple((heading, (text,)) for heading, text in self._passages()),
+            exit_line=self.conclusion.exit_line(),
+        )
 
 
 def _headline_of(environment: str, conclusion: Conclusion) -> str:

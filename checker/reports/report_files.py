@@ -53,7 +53,7 @@ class Report:
     diagram: Callable[[], str] = str
     """Returns Markdown for the summary on GitHub."""
     document: Callable[[], Document] | None = None
-    """Returns the page for browsers; default: that of a check."""
+    """Returns the page for browsers."""
     summary: Summary | None = None
     """The differences from an earlier version or run, if the report is about these."""
     comment: Callable[[], Summary] | None = None

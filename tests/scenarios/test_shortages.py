@@ -32,7 +32,7 @@ def test_one_finding_with_a_fix_that_works() -> None:
     assert "fix Add 1 node like main-1 to the pool main. tried With this change" in ran.screen
     assert "replicas-converge is PROVED for web and mail" in ran.screen
     assert "lower" not in ran.screen.lower()
-    assert Path("out.html").read_text().count('"title":"replicas-converge · ') == 1
+    assert Path("out.html").read_text().count('"title":"error[unschedulable]: ') == 1
     [shortage] = ran.data["shortages"]
     assert sorted(shortage["objects"]) == ["Deployment/mail", "Deployment/web"]
     assert (shortage["resources"], shortage["enough"]) == (["cpu"], [{"like": "main-1", "number": 1}])

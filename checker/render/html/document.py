@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from collections.abc import Mapping
+from collections.abc import Iterable, Mapping, Sequence
 from typing import Any, Literal
 
 from attrs import Factory
@@ -66,8 +66,6 @@ class Cell:
     text: str
     grade: Grade = ""
     story: Story | None = None
-    names: tuple[str, ...] = ()
-    """The full list of names, if the text shows only some."""
 
 
 @frozen(kw_only=True)
@@ -79,6 +77,19 @@ class Table:
     legend: tuple[str, ...] = ()
     """Lines that explain the words in the cells."""
 
+    @classmethod
+    def of(cls, rows: Sequence[Mapping[str, Cell]], legend: Iterable[str] = ()) -> Table:
+        """The table of rows whose cells are given by their headings. A column without any text is left out."""
+        headings = dict.fromkeys(heading for row in rows for heading in row)
+        kept = tuple(each for each in headings if any(each in row and row[each].text for row in rows))
+        cells = tuple(tuple(row.get(each, Cell(text="")) for each in kept) for row in rows)
+        return cls(headings=kept, rows=cells, legend=tuple(dict.fromkeys(legend)))
+
+    @property
+    def named_rows(self) -> list[dict[str, Cell]]:
+        """The rows as `of` takes them."""
+        return [dict(zip(self.headings, row, strict=True)) for row in self.rows]
+
 
 @frozen(kw_only=True)
 class Snippet:
@@ -87,6 +98,9 @@ class Snippet:
     text: str
     to_copy: str = ""
     """The YAML to paste into a file; empty if there is none."""
+    before: tuple[str, ...] = ()
+    after: tuple[str, ...] = ()
+    """Sentences around the code. Unlike code, they are wrapped."""
 
 
 @frozen(kw_only=True)
@@ -121,9 +135,13 @@ class Document:
     """The heading above the cards."""
     cards: tuple[Card, ...] = ()
     missing: tuple[str, ...] = ()
-    """The gaps in the answer; the first line is a summary."""
+    """The gaps in the answer of a drill or of overlaps; the first line is a summary."""
+    passages: Facts = ()
+    """The caveats, assumptions and limits that the screen shows. They are never folded."""
     facts: Facts = ()
-    """The scope and the assumptions."""
+    """What only `-v` shows. It is folded."""
+    exit_line: str = ""
+    """The last line of the screen of a check."""
     made: str = ""
     """The date and the version of clusterproof."""
     map: ServiceMap | None = None

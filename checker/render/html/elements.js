@@ -40,12 +40,12 @@ function duration(seconds) {
 
 const MOST_LINES = 8;
 
-/** Headings with their lines; many of them are folded. */
-function factList(facts) {
+/** Headings with their lines. More than `most` lines are folded. */
+function factList(facts, most = MOST_LINES) {
   const paragraph = (line) => element("p", { class: line.startsWith(" ") && "inner" }, line.trim());
   const rows = facts.filter(([, lines]) => lines.length).map(([heading, lines]) => [
     element("dt", null, heading),
-    element("dd", null, lines.length <= MOST_LINES ? lines.map(paragraph)
+    element("dd", null, lines.length <= most ? lines.map(paragraph)
       : element("details", null, element("summary", null, `${lines.length} lines`), lines.map(paragraph))),
   ]);
   return rows.length ? element("dl", { class: "facts" }, rows) : null;

@@ -1,6 +1,6 @@
 // The map of dependencies. An event colours the boxes that go down, and a chosen box shows those that fail with it.
 
-const MOST_OPEN = 60, MOST_PARTS = 14, LEAST_ZOOM = 0.72, MOST_LISTED = 8, MOST_FILLED = 10, NARROW = 620, WORST = -1, NONE = -1;
+const MOST_OPEN = 60, MOST_PARTS = 14, LEAST_ZOOM = 0.72, MOST_LISTED = 8, MOST_FILLED = 10, NARROW = 620, CUT_WIDTH = 260, WORST = -1, NONE = -1;
 const COUNTED = { down: "down", stuck: "stuck", unknown: "without an answer", accepted: "tolerated", maybe: "may fail", some: "failing in part" };
 const FATE_LEVELS = { fails: "down", "fails in part": "some", "may fail": "maybe", "cannot start": "stuck", "may not start": "maybe" };
 const plural = (count, one, many) => `${count} ${count === 1 ? one : many}`;
@@ -119,10 +119,18 @@ class MapView {
     const length = (text) => pen.measureText(text).width;
     const widthOf = (n) => {
       const box = this.boxes[n], status = Math.max(...box.statuses.map((each) => length(each.text)), length("cannot start"));
-      return Math.ceil(Math.min(260, (isAddress(n) ? 32 : 24) + Math.max(length(box.label), (Math.min(status, 110) + length(this.about(box))) * 0.9 + 8, status * 0.9)));
+      return Math.ceil((isAddress(n) ? 32 : 24) + Math.max(length(box.label), (Math.min(status, 110) + length(this.about(box))) * 0.9 + 8, status * 0.9));
     };
+    // A name is cut only if the window has no room for it.
+    const fitted = (part) => {
+      const whole = inColumns(part, isAddress, widthOf);
+      return whole.width * LEAST_ZOOM <= width ? whole : inColumns(part, isAddress, (n) => Math.min(CUT_WIDTH, widthOf(n)));
+    };
+    for (const part of this.parts.filter((each) => each.body.classList.contains("grid"))) {
+      part.body.style.setProperty("--widest", `${Math.max(...part.boxes.map(widthOf))}px`);
+    }
     for (const part of this.parts.filter((each) => each.links)) {
-      const laid = width < NARROW ? inRows(part, isAddress, width) : inColumns(part, isAddress, widthOf);
+      const laid = width < NARROW ? inRows(part, isAddress, width) : fitted(part);
       part.lines = laid.lines.map(({ link, path, head }) => ({ link, view: shape("g", { class: link.is_certain ? "certain" : "guess" }, shape("path", { d: path }), shape("path", { class: "head", d: head })) }));
       const boxes = laid.places.map(({ box, x, y, width }) => {
         Object.assign(this.buttons[box].style, { left: `${x}px`, top: `${y}px`, width: `${width}px` });

@@ -26,7 +26,7 @@ MAX_CHARACTERS = 3_000_000
 LEFT_OUT = -1
 """Stands for a story that was left out to keep the file small."""
 
-_SHARED = ("page.css", "state.css", "story.css", "elements.js", "redraw.js", "state.js", "story.js")
+_SHARED = ("page.css", "state.css", "story.css", "contents.css", "elements.js", "redraw.js", "state.js", "story.js")
 """The styles and scripts of every page."""
 
 _PAGE = """<!doctype html>

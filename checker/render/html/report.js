@@ -58,9 +58,8 @@ function storyButton(number, label, attributes) {
 }
 
 function answerTable({ headings, rows, legend }) {
-  const cell = ({ text, grade, story, names }, column) => {
-    const folded = names.length && element("details", { class: "names" }, element("summary", null, text), names.join(", "));
-    const content = story === null ? folded || text : storyButton(story, text, { "aria-label": `${text}: show the story` });
+  const cell = ({ text, grade, story }, column) => {
+    const content = story === null ? text : storyButton(story, text, { "aria-label": `${text}: show the story` });
     const attributes = { class: grade && `answer ${grade}`, "data-heading": headings[column] };
     return column ? element("td", { role: "cell", ...attributes }, content) : element("th", { role: "rowheader", scope: "row", ...attributes }, content);
   };
@@ -75,7 +74,8 @@ function answerTable({ headings, rows, legend }) {
 
 /** The YAML of a change. If workloads need different YAML, each version follows their names. */
 function codeOf({ code, code_by_workload: byWorkload }) {
-  const blocks = (snippets) => snippets.map((each) => copyable(each.text, each.to_copy));
+  const remarks = (lines) => (lines.length ? element("div", { class: "remarks" }, lines.map((line) => element("p", null, line))) : null);
+  const blocks = (snippets) => snippets.map(({ before, text, to_copy: toCopy, after }) => [remarks(before), text && copyable(text, toCopy), remarks(after)]);
   if (!byWorkload.length) return blocks(code);
   const [first, ...rest] = byWorkload.map(([names, snippets]) => [element("h4", { class: "whose" }, `Only for ${names}`), ...blocks(snippets)]);
   return [first, element("details", null, element("summary", null, `For the other workloads (${rest.length})`), rest)];
@@ -108,15 +108,24 @@ function missingParts([first, ...rest]) {
   return element("details", null, element("summary", null, first), element("ul", null, rest.map((text) => element("li", null, text))));
 }
 
+/** What the verdict rests on, as on the screen. Only what the screen leaves to -v is folded. */
+function conclusion({ passages, facts }) {
+  const details = factList(facts, Infinity);
+  return element("section", { id: "conclusion", "aria-label": "Caveats, assumptions and limits" }, factList(passages, Infinity),
+    details && element("details", null, element("summary", null, "More details, as with -v"), details));
+}
+
 document.body.append(
   element("header", { class: `top ${data.grade}` },
-    element("h1", null, data.headline), data.subtitle ? element("p", null, data.subtitle) : null, missingParts(data.missing), element("p", { class: "command" }, element("code", null, data.command), " ", element("small", null, data.made)),
+    element("h1", null, data.headline), data.subtitle ? element("p", { class: "subtitle" }, data.subtitle) : null, missingParts(data.missing),
+    data.exit_line && element("p", { class: "note" }, data.exit_line),
+    element("p", { class: "command" }, element("code", null, data.command), " ", element("small", null, data.made)),
     map && element("nav", null, data.cards.length ? element("a", { href: "#changes" }, `${data.heading} (${data.cards.length})`) : null, element("a", { href: "#answers" }, "All answers"))),
   element("main", null,
-    map ? map.view : answerTable(data.table),
+    map ? map.view : data.table.rows.length > 0 && answerTable(data.table),
+    conclusion(data),
     data.cards.length ? element("section", { id: "changes", class: "cards" }, element("h2", null, data.heading), data.cards.map(findingCard)) : null,
-    map && answerTable(data.table),
-    data.facts.length ? element("section", null, element("h2", null, "Scope and assumptions"), factList(data.facts)) : null),
+    map && answerTable(data.table)),
   dialog);
 if (map) map.settle();
 addEventListener("hashchange", followAddress);

@@ -118,11 +118,15 @@ def tally(outcome: ReportData) -> str:
     return counts and f"Results for {series(_events(outcome))}: {counts}."
 
 
+def reason_words(outcome: ReportData) -> str:
+    """Why the run passes or fails."""
+    reason = outcome.conclusion.reason
+    return f"{reason.words}, with caveats" if reason is Reason.PROVED and outcome.has_limits else reason.words
+
+
 def last_line(outcome: ReportData, diagnostics: Sequence[Diagnostic] = ()) -> str:
     """The exit code with its reason. For a cluster, it also counts the errors, the warnings and the gaps."""
-    line = outcome.conclusion.exit_line()
-    if outcome.conclusion.reason is Reason.PROVED and outcome.has_limits:
-        line += ", with caveats"
+    line = f"exit code {outcome.conclusion.exit_code}: {reason_words(outcome)}"
     if not outcome.subject.is_cluster:
         return line
     levels = Counter(each.level for each in diagnostics)

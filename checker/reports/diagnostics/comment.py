@@ -61,8 +61,8 @@ class Summary:
     diagnostics: Sequence[Diagnostic] = ()
     items: Sequence[Item] = ()
     footer: str = ""
-    passages: Sequence[str] = ()
-    """Further paragraphs of a comment."""
+    passages: Sequence[tuple[str, str]] = ()
+    """Further paragraphs of a comment, each with its heading."""
 
     def text(self, terminal: Terminal, *, is_whole: bool = False) -> str:
         """The lines for a terminal. is_whole: with all items."""
@@ -113,12 +113,8 @@ class Summary:
             for each in _first_items([*brief, *self.items], MAX_ITEMS - len(blocks), "more")
         ]
         events = _inline(events_text(named_events(self.diagnostics[:MAX_BLOCKS])))
-        return (
-            "\n\n".join(
-                filter(None, (top, *blocks, "\n".join(items), events, *map(_inline, (*self.passages, self.footer))))
-            )
-            + "\n"
-        )
+        ending = map(_inline, (*map(": ".join, self.passages), self.footer))
+        return "\n\n".join(filter(None, (top, *blocks, "\n".join(items), events, *ending))) + "\n"
 
 
 def _first_items(items: Sequence[Item], count: int, more: str) -> list[Item]:

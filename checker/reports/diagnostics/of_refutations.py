@@ -38,13 +38,13 @@ from clusterproof.wording import capitalized, counted, limited, series, some_of
 MAX_GUESSES = 3
 
 
-def counterexample_diagnostics(outcome: ReportData) -> Iterator[Diagnostic]:
-    """An error for each new flaw that a trace shows."""
+def counterexample_diagnostics(outcome: ReportData) -> Iterator[tuple[Diagnostic, Finding]]:
+    """An error for each new flaw that a trace shows, and its finding."""
     failing = [(answer, one) for answer, one in outcome.judgement.answered if answer.state == "finding"]
     by_trace = grouped((id(trace), answer) for answer, one in failing for trace in one.traces)
     for finding in _flaws([one for one in outcome.judgement.unexpected if one.traces]):
         found = _of_flaw(finding, [answer for each in finding.traces for answer in by_trace[id(each)]], outcome)
-        yield evolve(found, keys=tuple(dict.fromkeys((*found.keys, *_mistakes_behind(found, outcome)))))
+        yield evolve(found, keys=tuple(dict.fromkeys((*found.keys, *_mistakes_behind(found, outcome))))), finding
 
 
 def _mistakes_behind(found: Diagnostic, outcome: ReportData) -> Iterator[FlawKey]:

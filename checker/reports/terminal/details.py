@@ -16,10 +16,11 @@ from clusterproof.checker.reports.conclusion.room_answer import room_answer
 from clusterproof.checker.reports.conclusion.unread import unknown_pod_lines
 from clusterproof.checker.reports.diagnostics.diagnostic import Diagnostic, check_block
 from clusterproof.checker.reports.terminal.advice import next_steps, why_so_many
-from clusterproof.checker.reports.terminal.capacity import capacity_lines
+from clusterproof.checker.reports.terminal.capacity import capacity_lines, capacity_sentence
 from clusterproof.checker.reports.terminal.cluster_screen import heading_lines
+from clusterproof.checker.reports.terminal.conclusion_text import conclusion_text
 from clusterproof.checker.reports.terminal.coverage_rows import coverage_rows
-from clusterproof.checker.reports.terminal.event_table import event_table, qualifications
+from clusterproof.checker.reports.terminal.event_table import event_table, legend, qualifications
 from clusterproof.checker.reports.terminal.first_screen import extent, shown_runs
 from clusterproof.checker.reports.terminal.layout import Terminal, joined_sections
 from clusterproof.checker.reports.terminal.proof_basis import (
@@ -45,22 +46,20 @@ MAX_OBJECTS = 4
 MAX_LEFT_OUT = 2
 MAX_UNMERGED = 8
 
+Row = tuple[str, Iterable[str]]
+"""A heading with its sentences."""
+
 
 def details(outcome: ReportData, diagnostics: Sequence[Diagnostic] = (), changes: str = "") -> str:
     """The full report, for `--verbose`. diagnostics, changes: as in `cluster_screen`."""
     result, terminal = outcome.result, outcome.terminal
-    counts = _counts(outcome) if result.coverage is None else _each_alone(coverage_rows(result, result.coverage))
-    if outcome.subject.is_decided or (result.coverage is not None and outcome.subject.request.events):
-        counts = iter([("searched", [extent(outcome), *scenario_lines(result)])])
     written = [
         ("wrote", [", ".join(map(str, outcome.evidence.files))]),
         ("", [outcome.evidence.message]),
     ]
     statistics = [("functions", statistics_rows(result.statistics)), ("not reduced", result.unmerged[:MAX_UNMERGED])]
-    unknown = [("unchecked", each) for each in unknown_pod_lines(outcome.subject, result)]
-    unknown += (("not read", each) for each in outcome.breakage.unread)
     sections = [
-        heading_lines(outcome, diagnostics) if outcome.subject.is_cluster else [],
+        heading_lines(outcome, conclusion_text(outcome, diagnostics)) if outcome.subject.is_cluster else [],
         changes.splitlines(),
         [_summary(outcome.shown)],
         *(check_block(evolve(each, listings=()), terminal) for each in diagnostics),
@@ -69,18 +68,37 @@ def details(outcome: ReportData, diagnostics: Sequence[Diagnostic] = (), changes
         *shown_runs(outcome),
         _verdicts(outcome.shown, terminal),
         event_table(outcome, is_whole=True),
-        terminal.rows(qualifications(outcome), FACTS_COLUMN),
-        terminal.with_full_names.rows(_each_alone((*outcome.subject.facts, *unknown)), FACTS_COLUMN),
-        terminal.rows([*counts, *written], FACTS_COLUMN),
+        terminal.rows([*qualifications(outcome), *legend(outcome)], FACTS_COLUMN),
+        terminal.with_full_names.rows(_facts(outcome), FACTS_COLUMN),
+        terminal.rows([*_searched(outcome), *written], FACTS_COLUMN),
         terminal.rows(statistics if outcome.statistics else (), FACTS_COLUMN),
-        _assumptions_and_notes(outcome),
+        _bullets(_assumptions_and_notes(outcome), terminal),
         _next(outcome),
         [last_line(outcome, diagnostics)],
     ]
     return joined_sections(sections)
 
 
-def _each_alone(rows: Iterable[tuple[str, str]]) -> Iterator[tuple[str, Iterable[str]]]:
+def detail_rows(outcome: ReportData) -> list[Row]:
+    """What the details add to the passages of the first screen. A page has these rows in a fold."""
+    capacity = ("capacity", map(capacity_sentence, outcome.subject.capacity))
+    return [capacity, *qualifications(outcome), *_facts(outcome), *_searched(outcome), *_assumptions_and_notes(outcome)]
+
+
+def _facts(outcome: ReportData) -> Iterator[Row]:
+    yield from _each_alone(outcome.subject.facts)
+    yield "not checked", unknown_pod_lines(outcome.subject, outcome.result)
+    yield "not read", outcome.breakage.unread
+
+
+def _searched(outcome: ReportData) -> Iterable[Row]:
+    result = outcome.result
+    if outcome.subject.is_decided or (result.coverage is not None and outcome.subject.request.events):
+        return [("searched", [extent(outcome), *scenario_lines(result)])]
+    return _counts(outcome) if result.coverage is None else _each_alone(coverage_rows(result, result.coverage))
+
+
+def _each_alone(rows: Iterable[tuple[str, str]]) -> Iterator[Row]:
     return ((heading, [text]) for heading, text in rows)
 
 
@@ -136,7 +154,7 @@ def _verdict(group: Sequence[PropertyResult], column: int, terminal: Terminal) -
         yield terminal.paint(line, "dim" if one.verdict is Verdict.PROVED else "")
 
 
-def _counts(outcome: ReportData) -> Iterator[tuple[str, Iterable[str]]]:
+def _counts(outcome: ReportData) -> Iterator[Row]:
     result = outcome.result
     kept = [one for one in result.explorations if one.merged]
     parts = [
@@ -168,7 +186,7 @@ def _counts(outcome: ReportData) -> Iterator[tuple[str, Iterable[str]]]:
     yield "verified", [result.verified]
 
 
-def input_lines(outcome: ReportData) -> Iterator[str]:
+def _input_lines(outcome: ReportData) -> Iterator[str]:
     """How the input was read, and what it lacks, in whole sentences."""
     subject = outcome.subject
     yield from needed_values(subject.inputs.folders if subject.inputs else ())
@@ -179,26 +197,28 @@ def input_lines(outcome: ReportData) -> Iterator[str]:
         yield answer.counted
 
 
-def _assumptions_and_notes(outcome: ReportData) -> Iterator[str]:
+def _assumptions_and_notes(outcome: ReportData) -> Iterable[Row]:
     result = outcome.result
     machinery = machinery_of(outcome.subject.system)
     unused = _by_component(name for name in result.never_fired if name in machinery)
-    sections = (
-        ("assumed", outcome.assumed),
+    warnings = dict.fromkeys(outcome.subject.warnings if outcome.subject.is_cluster else outcome.warnings)
+    return (
+        ("assumed", [each for each in outcome.assumed if each not in warnings]),
         ("accepted", [*accepted_lines(outcome.answers)]),
-        ("input", [*input_lines(outcome)]),
-        ("warnings", outcome.subject.warnings if outcome.subject.is_cluster else outcome.warnings),
+        ("input", [*_input_lines(outcome)]),
+        ("warnings", warnings),
         ("not checked", [*_unchecked_lines(outcome)]),
         ("not covered", result.marks_missing),
         ("notes", result.diagnostics),
         ("unused", [unused] if unused else []),  # the actions that never happened, and give no warning
     )
-    for heading, lines in sections:
+
+
+def _bullets(rows: Iterable[Row], terminal: Terminal) -> Iterator[str]:
+    for heading, lines in rows:
         for number, line in enumerate(lines):
             head = f"{'' if number else heading:<{FACTS_COLUMN - 2}}- "
-            yield from outcome.terminal.row(
-                head, printable(outcome.terminal.names.sentence(line)), FACTS_COLUMN + 2, indent=2
-            )
+            yield from terminal.row(head, printable(terminal.names.sentence(line)), FACTS_COLUMN + 2, indent=2)
 
 
 def _unchecked_lines(outcome: ReportData) -> Iterator[str]:
@@ -216,7 +236,7 @@ def _next(outcome: ReportData) -> Iterator[str]:
         yield from [head, *row("", text, FACTS_COLUMN + 2)] if column > 80 else row(head, text, column)
 
 
-def _why_not(reason: str) -> str:
+def why_not(reason: str) -> str:
     """Why a property was not checked, in words for people who do not write properties."""
     words = {NO_CLAIM: "nothing to check", NEVER_GIVEN: "this never occurred"}
     return joined_reasons(words.get(part, part) for part in parts_of(reason))
@@ -229,7 +249,7 @@ def _explanation(one: PropertyResult) -> str:
     if one.verdict is Verdict.UNDETERMINED and one.found_nothing:
         return "no counterexample"
     if one.verdict is None and one.reason:
-        return _why_not(one.reason)
+        return why_not(one.reason)
     if one.verdict is Verdict.REFUTED and one.traces:
         broken = dict.fromkeys(
             f"after {counted(len(trace.steps), 'step')}: {claim_of(trace).rstrip('.')}" for trace in one.traces

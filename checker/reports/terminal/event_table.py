@@ -21,6 +21,7 @@ from clusterproof.checker.results.cell import (
     SEE_ERROR,
     SIMULATED,
     SIMULATED_WAIT,
+    UNCHANGED,
     ZONE_LOST,
     CellKey,
     EventCell,
@@ -36,6 +37,13 @@ _FAILS, _IS_OPEN, _IS_EXPECTED, _HAS_LIMIT, _IS_FINE = range(5)
 """The ranks of rows: how much attention each needs, the most first."""
 _RANKS = {"ERROR": _FAILS, "REFUTED": _FAILS, SEE_ERROR: _FAILS, "UNDETERMINED": _IS_OPEN}
 _RANKS |= dict.fromkeys((LIMITED, SIMULATED, SIMULATED_WAIT), _HAS_LIMIT)
+_LEGEND = {
+    SIMULATED: "The workload recovered in simulations, which are not a proof.",
+    SEE_ERROR: "The workload has an error that the search does not cover, so nothing is proved about it.",
+    "known": "A known finding is in the baseline or the earlier version, so it does not fail the run.",
+    UNCHANGED: "The change does not affect the recovery of the workload, so it was not checked.",
+    NOT_ASKED: "The workload was not checked under this event. For example, a Job does not have to recover.",
+}
 
 
 class Row(NamedTuple):
@@ -124,17 +132,21 @@ def meaning(outcome: ReportData) -> str:
 
 
 def qualifications(outcome: ReportData) -> Iterator[tuple[str, list[str]]]:
-    """What the words in the cells mean for this run, each under its heading."""
+    """All caveats of the table, each under the word of the cells that it is about."""
     cells = outcome.shown.cells
     yield MAY_WAIT, [*_waiting_lines([each for each in cells if each.may_wait])]
     if cells:
-        texts = (each.text for each in caveats_of(outcome.shown, len(cells), lambda limit: limit))
+        simulated = {each.key for each in cells if each.word == SIMULATED}
+        caveats = caveats_of(outcome.shown, len(cells), lambda limit: limit)
         others = (each for each in outcome.subject.input_limits if each not in outcome.shown.shown_caveats)
-        yield "but", [*texts, *map(str, merged_limits(others, len(cells)))]
-    if any(each.has_error for each in cells):
-        yield SEE_ERROR, ["The workload has an error that the search does not cover, so nothing is proved about it."]
-    if any(each.after and each.state == "known" for each in outcome.answers):
-        yield "known", ["A known finding is in the baseline or the earlier version, so it does not fail the run."]
+        yield "but", [*(e.text for e in caveats if e.cells - simulated), *map(str, merged_limits(others, len(cells)))]
+        yield SIMULATED, [each.text for each in caveats if each.cells <= simulated]
+
+
+def legend(outcome: ReportData) -> Iterator[tuple[str, list[str]]]:
+    """The meaning of the words in the cells that neither a verdict nor a passage explains."""
+    words = {word for row in table_rows(outcome)[1] for text in row.words for word in text.split(", ")}
+    yield from ((word, [text]) for word, text in _LEGEND.items() if word in words)
 
 
 def _waiting_lines(waiting: Sequence[EventCell]) -> Iterator[str]:

@@ -51,7 +51,7 @@ def first_screen(outcome: ReportData) -> str:
         *_errors(outcome),
         *_undetermined(outcome),
         [*_others(outcome)],
-        [*outcome.terminal.rows(_scope(outcome), COLUMN), *_next(outcome)],
+        [*outcome.terminal.rows([*scope_rows(outcome), *_hints(outcome)], COLUMN), *_next(outcome)],
         [last_line(outcome)],
     ]
     return joined_sections(sections)
@@ -164,8 +164,9 @@ def properties(number: int, which: str = "") -> str:
 # ---------------------------------------------------------------- scope and next steps
 
 
-def _scope(outcome: ReportData) -> Iterator[tuple[str, Iterable[str]]]:
-    result, subject, evidence = outcome.result, outcome.subject, outcome.evidence
+def scope_rows(outcome: ReportData) -> Iterator[tuple[str, Iterable[str]]]:
+    """What the verdicts cover, and what they rest on."""
+    result, subject = outcome.result, outcome.subject
     yield "scope", [subject.scope]
     yield "part", [subject.part.description] if subject.part else []
     yield "searched", [extent(outcome), *between_timers(result), *in_files(result.disk_bytes), *why_so_many(outcome)]
@@ -178,8 +179,7 @@ def _scope(outcome: ReportData) -> Iterator[tuple[str, Iterable[str]]]:
     yield "skipped", [f"{listed(named, MAX_NAMES)}: {one.reason}" for one in skipped[:1]]
     untested = [f"{one.name} ({one.reason})" for one in result.properties if one.untested]
     yield "untested", [", ".join(untested)] if result.verdict else []
-    specific = [line for line in outcome.assumed if isinstance(line, SpecificAssumption)][:MAX_ASSUMED]
-    yield "assumed", specific
+    yield "assumed", _shown_assumptions(outcome)
     shown = {name for name, found in outcome.verdicts_by_property.items() if found == {Verdict.PROVED}}
     limits = {limit: names for limit, names in result.caveats.items() if shown.isdisjoint(names)}
     yield (
@@ -187,11 +187,18 @@ def _scope(outcome: ReportData) -> Iterator[tuple[str, Iterable[str]]]:
         limited([f"{listed(names, MAX_NAMES)}: {limit}" for limit, names in limits.items()], MAX_LINES, MORE),
     )
     yield "warning", limited(outcome.warnings, MAX_LINES, MORE)
-    more = len(outcome.assumed) - len(specific)
+    yield "accepted", accepted_lines(outcome.answers)
+
+
+def _shown_assumptions(outcome: ReportData) -> Sequence[str]:
+    return [line for line in outcome.assumed if isinstance(line, SpecificAssumption)][:MAX_ASSUMED]
+
+
+def _hints(outcome: ReportData) -> Iterator[tuple[str, Iterable[str]]]:
+    more, evidence = len(outcome.assumed) - len(_shown_assumptions(outcome)), outcome.evidence
     hidden = [counted(more, "assumption")] if more else []
     yield "details", [f"Add -v to see {series(['every verdict', *hidden])}."]
-    yield "accepted", accepted_lines(outcome.answers)
-    yield "verified", [result.verified]
+    yield "verified", [outcome.result.verified]
     yield "wrote", [f"{counted(len(evidence.files), 'file')} to {evidence.files[0].parent}"] if evidence.files else []
     yield "", [evidence.message]
 

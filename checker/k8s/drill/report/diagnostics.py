@@ -20,15 +20,31 @@ from clusterproof.checker.reports.diagnostics.diagnostic import Diagnostic, Flaw
 from clusterproof.checker.repository.fixes.diffs import diffs_of, quoted_field
 from clusterproof.checker.results.codes import CODES
 from clusterproof.checker.results.diff import Diff
+from clusterproof.data_classes import frozen
 from clusterproof.groups import grouped
 from clusterproof.models.kubernetes.api.refs import Ref
 from clusterproof.wording import duration, listed, paragraph
 
 Detail = tuple[str, str]
 MAX_AFFECTED = 3
-FURTHER_FIX = "another fix"
 SELF_EXPLAINING = ("multi-attach", "pinned")
 """The codes whose title says as much as the message of Kubernetes."""
+
+
+@frozen(kw_only=True)
+class FurtherFix:
+    """A fix that has helped, and is not the recommended one."""
+
+    heading: str
+    what_to_do: str
+    diffs: tuple[Diff, ...]
+    effects: tuple[str, ...]
+    cautions: tuple[str, ...]
+
+    def listing(self) -> tuple[str, tuple[str, ...]]:
+        """The heading and the lines for a terminal."""
+        code = [(f"--> {each.with_heading(each.place or 'a new object')}", *each.text_lines()) for each in self.diffs]
+        return self.heading, (self.what_to_do, *(line for each in code for line in each), *self.effects, *self.cautions)
 
 
 def diagnostics_of(result: DrillResult, answers: Iterable[Answer], *, is_joined: bool = True) -> list[Diagnostic]:
@@ -86,7 +102,7 @@ class Describer:
             details.append(("untried", CODES[finding.cause.code].remedy))
         if finding.worst.is_outage and not (finding.defect or finding.expected or row.lacks):
             details.append(("to accept", _acceptance(row)))
-        listings = [] if finding.defect else [*self._timeline(finding), *self._further_fixes(finding)]
+        listings = [*self._timeline(finding), *(each.listing() for each in self.further_fixes(finding))]
         events = {each.event for each in finding.harms if each.outcome.is_outage and not each.defect}
         if commands := tuple(commands_for(row, events, self._result.only_nodes)):
             listings.append(("to try it on staging", commands))
@@ -223,28 +239,26 @@ class Describer:
         return [rows[name] for name in dict.fromkeys(names) if name in rows]
 
     def _timeline(self, finding: Finding) -> Iterator[tuple[str, tuple[str, ...]]]:
-        if story := finding.worst.story:
+        if not finding.defect and (story := finding.worst.story):
             yield "timeline", tuple(f"{duration(each.seconds):>5}  {line_text(each)}" for each in story)
 
-    def _further_fixes(self, finding: Finding) -> Iterator[tuple[str, tuple[str, ...]]]:
+    def further_fixes(self, finding: Finding) -> Iterator[FurtherFix]:
         """The fixes that have changed one of its cells in the search, and that are not part of its cure."""
         cure = self._result.cures.get(finding.cause)
         cells = {(each.row, each.event) for each in finding.harms}
-        workloads = self._result.by_name[finding.typical[-1].row].workloads
+        workloads = () if finding.defect else self._result.by_name[finding.typical[-1].row].workloads
         for fix in (each for name in workloads for each in self._proposals.get(name, ())):
             effects = [each for each in fix.effects if (each.service, each.event) in cells]
             if not effects or (cure and fix in cure.fixes):
                 continue
-            lines = [f"{Ref.named(fix.workload).name}: {fix.what_to_do}"]
-            for diff in self._diffs([fix]):
-                lines += f"--> {diff.with_heading(diff.place or 'a new object')}", *diff.text_lines()
-            outcomes = (f"{self._events[e.event].label}: {cell(e.after)}" for e in effects)
-            lines += dict.fromkeys(outcomes)
-            lines += [fix.caution] if fix.caution else []
-            lines += [f"not confirmed: {reason_text(fix.doubt)}"] if fix.doubt else []
-            yield (
-                f"{FURTHER_FIX}, tried {'after the safe fixes before it' if fix.is_stacked else 'alone'}",
-                tuple(lines),
+            outcomes = dict.fromkeys(f"{self._events[e.event].label}: {cell(e.after)}" for e in effects)
+            doubt = f"not confirmed: {reason_text(fix.doubt)}" if fix.doubt else ""
+            yield FurtherFix(
+                heading=f"another fix, tried {'after the safe fixes before it' if fix.is_stacked else 'alone'}",
+                what_to_do=f"{Ref.named(fix.workload).name}: {fix.what_to_do}",
+                diffs=self._diffs([fix]),
+                effects=tuple(outcomes),
+                cautions=tuple(filter(None, (fix.caution, doubt))),
             )
 
 

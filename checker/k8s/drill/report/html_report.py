@@ -1,32 +1,33 @@
 """The result of a drill as a page: the map, the fixes, the table, and pictures of every outage."""
 
-from collections.abc import Mapping
+from collections.abc import Iterator, Mapping, Sequence
 
 from clusterproof.checker.k8s.drill.model.outcome import Grade, ServiceResult
 from clusterproof.checker.k8s.drill.report.coverage import coverage_lines, coverage_notes, read_text
-from clusterproof.checker.k8s.drill.report.diagnostics import FURTHER_FIX, Describer
+from clusterproof.checker.k8s.drill.report.diagnostics import Describer, FurtherFix
 from clusterproof.checker.k8s.drill.report.legend import harmless_events
 from clusterproof.checker.k8s.drill.report.needs import dependency_lines
 from clusterproof.checker.k8s.drill.report.note_diagnostics import LEVELS
 from clusterproof.checker.k8s.drill.report.notes import joined, sentences
 from clusterproof.checker.k8s.drill.report.overview import Entry, entries_of, full_diagnostics, outcome_text
+from clusterproof.checker.k8s.drill.report.screen import Screen
 from clusterproof.checker.k8s.drill.report.service_map import service_map
 from clusterproof.checker.k8s.drill.report.story import line_text
-from clusterproof.checker.k8s.drill.report.table import harmful
 from clusterproof.checker.k8s.drill.report.words import outage_text, short_names
 from clusterproof.checker.k8s.drill.result import DrillResult
 from clusterproof.checker.k8s.events.catalogue import Event
-from clusterproof.checker.k8s.mistakes.wording import MAX_NAMES, some_names
 from clusterproof.checker.render.html.document import Card, Cell, Document, Frame, Snippet, Story, Table
 from clusterproof.checker.render.html.document import Grade as Colour
-from clusterproof.checker.render.maps.service_map import Level, ServiceMap
+from clusterproof.checker.render.maps.service_map import Box, Level, ServiceMap
 from clusterproof.checker.reports.conclusion.acceptance import accepted_lines
+from clusterproof.checker.reports.conclusion.answers import findings
 from clusterproof.checker.reports.diagnostics import diagnostic
-from clusterproof.checker.reports.diagnostics.change_diffs import snippet_of
+from clusterproof.checker.reports.diagnostics.change_diffs import diff_lines, snippet_of
 from clusterproof.checker.reports.files.cluster_run import picture_state
 from clusterproof.checker.request.command_lines import command_of
 from clusterproof.checker.request.request import Request
 from clusterproof.event_names import shown_event
+from clusterproof.wording import capitalized, listed, paragraph
 
 _COLOURS: Mapping[Level, Colour] = {
     "ok": "good",
@@ -51,22 +52,38 @@ def drill_document(result: DrillResult) -> Document:
     stories = {(row.name, event.name): _story(result, names[row.name], row, event, asked) for row, event in cells}
     others = joined(each for each in result.notes if each.severity not in LEVELS or each.accepted)
     notes = (f"{sentences(*group)} [{group[0].rule}]" for group in others)
+    headline, *below = filter(None, (*_outages(result, entries), outcome_text(result, entries), read_text(result)))
+    context = Screen(result).context
+    details = (
+        ("Covered", coverage_lines(result.coverage)),
+        ("Accepted", accepted_lines(result.answers)),
+        ("Notes", (*coverage_notes(result.coverage, verbose=True), *notes)),
+    )
     return Document(
         title="clusterproof drill",
         command=command_of(asked, "drill"),
-        headline=f"{read_text(result).rstrip('.')}. {outcome_text(result, entries)}",
+        headline=headline,
+        subtitle=paragraph(below),
         grade=result.conclusion.grade,
         table=_table(result, drawn, stories),
         map=drawn,
         map_stories=stories,
         heading="Findings, the most surprising first",
         cards=tuple(_card(each, describer, stories) for each in entries),
-        facts=(
-            ("Covered", tuple(coverage_lines(result.coverage))),
-            ("Accepted", tuple(accepted_lines(result.answers))),
-            ("Notes", (*coverage_notes(result.coverage, verbose=True), *notes)),
-        ),
+        passages=(("", tuple(context)),) if context else (),
+        facts=tuple((heading, tuple(e for e in lines if e not in context)) for heading, lines in details),
     )
+
+
+def _outages(result: DrillResult, entries: Sequence[Entry]) -> Iterator[str]:
+    """A sentence on the outage of the first finding, and one on the other Services; none without a new outage."""
+    failing = {each.key: each for each in findings(result.answers) if each.event}
+    harms = (finding.typical[-1] for entry in entries for finding in entry.findings)
+    if first := next((failing[each.key] for each in harms if each.key in failing), next(iter(failing.values()), None)):
+        names = short_names(result.by_name)
+        yield f"{first.text}."
+        if others := dict.fromkeys(names[each.about] for each in failing.values() if each.about != first.about):
+            yield f"There are also findings for {listed(others)}."
 
 
 def _story(result: DrillResult, name: str, row: ServiceResult, event: Event, asked: Request) -> Story:
@@ -94,30 +111,26 @@ def _badness(frame: Frame) -> int:
 
 
 def _table(result: DrillResult, drawn: ServiceMap, stories: Stories) -> Table:
-    """The boxes of the map, the worst first, with a column for each event that does harm. Equal ones share a line."""
+    """A row for each box of the map, the worst first, and a column for each of its events."""
     names = short_names(result.by_name)
     working = [row for row in result.all_rows if row.broken is None]
-    headings = {event.name: "\n".join(event.heading) for event in harmful(working, result.events) or result.events}
-    alike: dict[object, tuple[list[str], list[Cell]]] = {}
-    for box in sorted(drawn.boxes, key=lambda b: (b.role == "address", sorted(s.badness for s in b.statuses)[::-1]))[
-        ::-1
-    ]:
-        cells = [Cell(text=box.pods)] + [
-            Cell(text=each.text, grade=_COLOURS.get(each.level, ""), story=stories.get((box.name, each.event)))
-            for each in box.statuses
-            if each.event in headings
-        ]
-        alike.setdefault(tuple(each.text for each in cells), ([], cells))[0].insert(0, box.label)
+    headings = {event.name: "\n".join(event.heading) for event in result.events}
+
+    def row_of(box: Box) -> Iterator[Cell]:
+        yield from (Cell(text=box.label), Cell(text=box.pods))
+        for each in box.statuses:
+            yield Cell(text=each.text, grade=_COLOURS.get(each.level, ""), story=stories.get((box.name, each.event)))
+
+    def order(box: Box) -> tuple[object, ...]:
+        return box.role == "address", sorted((each.badness for each in box.statuses), reverse=True)
+
     return Table(
         headings=(
             "Address or Service" if result.entry_points else "Service",
             "pods",
-            *(headings[each.name] for each in drawn.events if each.name in headings),
+            *(headings[each.name] for each in drawn.events),
         ),
-        rows=tuple(
-            (Cell(text=some_names(found), names=tuple(found) if len(found) > MAX_NAMES else ()), *cells)
-            for found, cells in alike.values()
-        ),
+        rows=tuple(tuple(row_of(box)) for box in sorted(drawn.boxes, key=order, reverse=True)),
         legend=(
             " ".join(drawn.notes),
             *harmless_events(working, result.events, names),
@@ -131,26 +144,32 @@ def _card(entry: Entry, describer: Describer, stories: Stories) -> Card:
     """A diagnostic with the diff of each of its workloads, and the story of its worst outage."""
     first, *others = full_diagnostics(entry, describer)
     facts = [
-        ("Where", (first.place,)),
+        ("Where", () if first.diffs else (first.place,)),
         ("Effects", tuple(map(str, first.effects))),
         ("Events", (diagnostic.with_options(diagnostic.named_events([first])),)),
         *((label.capitalize(), (text,)) for label, text in first.details),
         ("Other workloads", (*(f"{e.title} ({e.place})" for e in others), *(each.title for each in first.also))),
     ]
+    code = [tuple(map(snippet_of, each.diffs)) for each in (first, *others)]
+    for number, finding in enumerate(entry.findings):
+        code[number] += tuple(map(_further_snippet, describer.further_fixes(finding)))
     subjects = (describer.subject(each.cause) for each in entry.findings)
-    codes = tuple((name, _code(each)) for name, each in zip(subjects, (first, *others), strict=False) if _code(each))
     harms = [each.typical[-1] for each in entry.findings[:1]]
     grade: Colour = "bad" if first.level is diagnostic.Level.ERROR else "waiting"
     return Card(
         title=f"{first.tag}: {first.title}",
         facts=tuple((heading, texts) for heading, texts in facts if any(texts)),
         grade="accepted" if any(each.expected for each in entry.findings) else grade,
-        code=_code(first),
-        code_by_workload=codes if others else (),
+        code=code[0],
+        code_by_workload=tuple((name, own) for name, own in zip(subjects, code, strict=True) if own) if others else (),
         stories=tuple(filter(None, (stories.get((each.row, each.event)) for each in harms))),
     )
 
 
-def _code(found: diagnostic.Diagnostic) -> tuple[Snippet, ...]:
-    further = ([f"# {heading}", *lines] for heading, lines in found.listings if heading.startswith(FURTHER_FIX))
-    return (*map(snippet_of, found.diffs), *(Snippet(text="\n".join(lines)) for lines in further))
+def _further_snippet(fix: FurtherFix) -> Snippet:
+    """It has no button to copy it, because its price is to be read first."""
+    return Snippet(
+        text="\n".join(diff_lines(fix.diffs)),
+        before=(f"{capitalized(fix.heading)}:", fix.what_to_do),
+        after=(f"With this fix: {'; '.join(fix.effects)}.", *fix.cautions),
+    )

@@ -80,7 +80,8 @@ class Screen:
         by_code = grouped((each.diagnostic.code, each) for each in self._entries)
         self._listed = [each for each in self._entries if self._is_listed(each, by_code[each.diagnostic.code])]
         self._leading = [each for each in self._listed if not each.is_brief and each not in self._question][:MAX_BLOCKS]
-        self._context = [*filter(None, self._context_texts())]
+        self.context = [*filter(None, self._context_texts())]
+        """What the answers leave out and rest on. The page has these sentences, too."""
 
     def _is_listed(self, entry: Entry, same_code: Sequence[Entry]) -> bool:
         if entry.diagnostic.level is Level.QUESTION:
@@ -146,7 +147,7 @@ class Screen:
         briefs = (each.diagnostic for each in shown if each not in blocks)
         events = wrapped(events_text(named_events(blocks.values(), briefs)), terminal.width)
         context: list[str] = []
-        for text in self._context:
+        for text in self.context:
             lines = wrapped(text, terminal.width, 2 * limit)
             context += lines if len(context) + len(lines) <= MAX_CONTEXT_LINES * scale else []
         ending = wrapped(f"{self._outcome} {self._hint}", terminal.width, limit)
@@ -157,7 +158,7 @@ class Screen:
         return outcome_text(self._result, self._entries)
 
     def _context_texts(self) -> Iterator[str]:
-        """What the answers leave out and rest on, the most important first."""
+        """The most important first."""
         result = self._result
         yield from assumed_sources(result.coverage, verbose=False)
         yield unsimulated(result)

@@ -30,16 +30,17 @@ def overlaps_document(result: OverlapResult, answers: Sequence[Answer], command:
     rows = []
     for each in answers:
         state = Cell(text="no finding" if each.state == "holds" else each.state, grade=_GRADES.get(each.state, ""))
-        rows.append((state, Cell(text=each.name), Cell(text=each.about), Cell(text=each.text)))
+        texts = {"Property": each.name, "Objects": each.about, "Meaning": each.text}
+        rows.append({"Answer": state} | {heading: Cell(text=text) for heading, text in texts.items()})
     return Document(
         title="clusterproof explore: overlaps",
         command=command,
         headline=words.headline(result),
         grade=grade,
-        table=Table(headings=("Answer", "Property", "Objects", "Meaning"), rows=tuple(rows)),
+        table=Table.of(rows),
         heading="What can go wrong",
         cards=tuple(_card(each, one, result.plan) for one in result.applications for each in one.findings),
-        facts=_facts([*words.named_rows(result, len(result.plan.subjects)), *words.scope_rows(result)]),
+        passages=_facts([*words.named_rows(result, len(result.plan.subjects)), *words.scope_rows(result)]),
     )
 
 
@@ -52,9 +53,10 @@ def with_properties(own: Document, other: Document, grade: Grade, first_line: st
         own,
         headline=" ".join(filter(None, (first_line, own.headline, other.subtitle))),
         grade=grade,
-        table=attrs.evolve(own.table, rows=own.table.rows + other.table.rows),
+        table=Table.of([*own.table.named_rows, *other.table.named_rows], other.table.legend),
         cards=own.cards + other.cards,
-        facts=own.facts + other.facts,
+        passages=own.passages + other.passages,
+        facts=other.facts,
     )
 
 

@@ -23,7 +23,6 @@ from clusterproof.checker.reports.diagnostics.diagnostic import check_block
 from clusterproof.checker.reports.diagnostics.of_checks import of_mistake
 from clusterproof.checker.reports.files.destinations import inputs_of
 from clusterproof.checker.reports.files.evidence_files import Evidence
-from clusterproof.checker.reports.files.html_report import check_document
 from clusterproof.checker.reports.report_files import Report
 from clusterproof.checker.reports.terminal.layout import Terminal, joined_sections
 from clusterproof.data_classes import frozen
@@ -95,8 +94,9 @@ def _last_rows(answers: Sequence[Answer], gaps: Sequence[Gap], how: Presentation
 
 def joined_reports(own: Report, other: Report) -> Report:
     """One report for the overlaps, and for the random search of the properties that the user has named."""
-    document = own.document
+    document, other_document = own.document, other.document
     assert document is not None
+    assert other_document is not None
     conclusion = own.conclusion.with_reason(other.conclusion.reason)
     first, *inner, _ = other.text.splitlines()  # these two lines conclude only a half of the run
     is_decisive = not conclusion.passes and conclusion.reason is other.conclusion.reason
@@ -109,5 +109,5 @@ def joined_reports(own: Report, other: Report) -> Report:
         text="\n".join(lines).rstrip() + "\n",
         data=lambda: {**other.data(), **own.data()},
         gaps=[*dict.fromkeys((*own.gaps, *other.gaps))],
-        document=lambda: with_properties(document(), check_document(other.result), conclusion.grade, failure),
+        document=lambda: with_properties(document(), other_document(), conclusion.grade, failure),
     )

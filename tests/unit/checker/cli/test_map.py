@@ -108,14 +108,14 @@ def test_the_map_follows_a_request(shop: DrillResult) -> None:
 
 @pytest.mark.slow
 def test_accepted_outages_are_not_red(shop: DrillResult) -> None:
-    """An accepted outage says so, also at the address that shows it again, and equal rows share a line."""
+    """An accepted outage says so, also at the address that shows it again."""
     levels = {box.label: [each.level for each in box.statuses] for box in service_map(shop).boxes}
     rows = {row[0].text: row[-1] for row in drill_document(shop).table.rows}
 
     assert levels["cart"] == levels["shop.example.com"] == ["down", "accepted"]
     assert levels["mail"] == ["down", "down"]
     assert (rows["cart"].text, rows["cart"].grade) == ("DOWN 10s, accepted", "accepted")
-    assert rows["prices and mail"].grade == "bad"
+    assert rows["prices"].grade == rows["mail"].grade == "bad"
 
 
 @pytest.mark.slow
