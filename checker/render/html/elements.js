@@ -26,8 +26,13 @@ function filled(made, attributes, children) {
   return Object.assign(made, listeners.get(made));
 }
 
-/** A text whose lines may end between the parts of a name, such as start_pod(web), so that none ends within a word. */
-const breakable = (words) => words.split(/(?<=[_(/,])(?=\w)|(?<=\D)(?=[.[][a-z])/i).flatMap((part, n) => (n ? [element("wbr"), part] : [part]));
+const LONG_NAME = /(\S{20,})/, BETWEEN_PARTS = /(?<=[_(/,.])(?=[a-z])|(?=\[)/i;
+
+/** A text whose lines may end between the parts of a long name or path, so that none has to end within a word. */
+function breakable(words) {
+  const divided = (name) => name.split(BETWEEN_PARTS).flatMap((part, n) => (n ? [element("wbr"), part] : [part]));
+  return words.split(LONG_NAME).flatMap((piece) => (LONG_NAME.test(piece) ? divided(piece) : [piece]));
+}
 
 /** Such as 10s, 2m10 or 1h05. */
 function duration(seconds) {
@@ -42,7 +47,7 @@ const MOST_LINES = 8;
 
 /** Headings with their lines. More than `most` lines are folded. */
 function factList(facts, most = MOST_LINES) {
-  const paragraph = (line) => element("p", { class: line.startsWith(" ") && "inner" }, line.trim());
+  const paragraph = (line) => element("p", { class: line.startsWith(" ") && "inner" }, breakable(line.trim()));
   const rows = facts.filter(([, lines]) => lines.length).map(([heading, lines]) => [
     element("dt", null, heading),
     element("dd", null, lines.length <= most ? lines.map(paragraph)

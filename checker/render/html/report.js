@@ -117,9 +117,9 @@ function conclusion({ passages, facts }) {
 
 document.body.append(
   element("header", { class: `top ${data.grade}` },
-    element("h1", null, data.headline), data.subtitle ? element("p", { class: "subtitle" }, data.subtitle) : null, missingParts(data.missing),
+    element("h1", null, data.headline), data.subtitle ? element("p", { class: "subtitle" }, breakable(data.subtitle)) : null, missingParts(data.missing),
     data.exit_line && element("p", { class: "note" }, data.exit_line),
-    element("p", { class: "command" }, element("code", null, data.command), " ", element("small", null, data.made)),
+    element("p", { class: "command" }, element("code", null, breakable(data.command)), " ", element("small", null, data.made)),
     map && element("nav", null, data.cards.length ? element("a", { href: "#changes" }, `${data.heading} (${data.cards.length})`) : null, element("a", { href: "#answers" }, "All answers"))),
   element("main", null,
     map ? map.view : data.table.rows.length > 0 && answerTable(data.table),

@@ -5,7 +5,6 @@ Wait for a condition, with Playwright's locators or `settled`, and never for a t
 
 from __future__ import annotations
 
-import os
 import re
 import shutil
 import subprocess
@@ -98,15 +97,3 @@ def served_explorer(*arguments: str, folder: Path) -> Iterator[str]:
             yield address[0]
         finally:
             server.terminate()
-
-
-def shown(address: str, profile: Path) -> str:
-    """Return the text of a page as the browser shows it."""
-    if CHROMIUM is None:
-        pytest.skip("there is no Chromium here")
-    as_root = ["--no-sandbox"] if hasattr(os, "geteuid") and os.geteuid() == 0 else []
-    flags = ["--headless", *QUIET, *as_root, f"--user-data-dir={profile}", "--virtual-time-budget=10000"]
-    command = [CHROMIUM, *flags, "--dump-dom", address]
-    done = subprocess.run(command, capture_output=True, text=True, check=True, timeout=60)
-    body = re.sub(r"<head.*?</head>|<script.*?</script>", "", done.stdout, flags=re.DOTALL)
-    return " ".join(re.sub(r"<[^>]+>", " ", body).split())
