@@ -29,6 +29,7 @@ from clusterproof.checker.results.trace import Trace
 from clusterproof.checker.results.verdict import Verdict
 from clusterproof.checker.search.replay.building import seconds_of
 from clusterproof.checker.search.replay.replay import replay_steps, start_of, steps_named
+from clusterproof.checker.search.shared.answers import EngineRun
 from clusterproof.checker.search.shared.fixed_claims import fixed_claims_of
 from clusterproof.checker.search.shared.monitor import NO_DEADLOCK
 from clusterproof.checker.search.shared.options import Options
@@ -60,12 +61,17 @@ _RENEWAL = (
 
 
 def with_second_opinion(
-    result: CheckResult, compiled: Compiled, answers: Mapping[PropertyInstance, PropertyResult], bounds: Bounds
+    result: CheckResult,
+    compiled: Compiled,
+    answers: Mapping[PropertyInstance, PropertyResult],
+    bounds: Bounds,
+    look: EngineRun | None,
 ) -> CheckResult:
     """The result after the kernel has tried its verdicts. One that it contradicts is UNDETERMINED, as are all proofs.
 
     answers: the obligations of the check, with the results that `result` has for them.
     bounds: only the seconds and the memory apply.
+    look: see `constant_conditions`.
 
     Raises TimeIsRead if the check has let the clock jump, but a function reads the time left, or a skipped renewal of
     a timer may change a verdict.
@@ -76,7 +82,7 @@ def with_second_opinion(
     try:
         summary = _ask(opinion, result, options)
         if opinion.proved and not summary.cut:
-            mistakes, constant = constant_conditions(compiled, watched, options.until)
+            mistakes, constant = constant_conditions(compiled, watched, look, _size_of(result))
     except Exception as error:  # noqa: BLE001  (a bug in a safeguard says nothing against the proofs)
         opinion.warnings[_ERROR] = f"the reference interpreter could not repeat the check: {error!r}; {REPORT_IT}"
     return attrs.evolve(

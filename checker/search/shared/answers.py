@@ -91,6 +91,8 @@ class EngineRun(SearchCounts):
     """The id types by which states were merged. Every function was checked for symmetry in them."""
     earlier: Sequence[EngineRun] = field(default=(), repr=False)
     """Other searches that were needed, with their own counts."""
+    look: EngineRun | None = field(default=None, repr=False)
+    """The search with which the reference engine has found the system too large, if any."""
     answered_first: frozenset[PropertyInstance] = field(default=frozenset(), repr=False)
     """The properties whose answers come from the first of all searches."""
     error: str = ""
