@@ -25,6 +25,7 @@ from clusterproof.checker.results.stop_reason import (
     StopReason,
     seconds_bound,
     stopped_by,
+    values_bound,
 )
 from clusterproof.checker.search.shared.search_options import Progress, SearchOptions
 from clusterproof.checker.search.shared.stopping import Watchdog
@@ -33,11 +34,12 @@ from clusterproof.checker.search.walks.events import events_among
 from clusterproof.data_classes import define
 from clusterproof.deadlines import Overdue, deadline
 from clusterproof.errors import ImpureError, UserCodeError
+from clusterproof.runtime.value_limit import SPARE_VALUES, TooManyValuesError, value_limit
 
 MAX_PASSING = 500
 """The number of passing walks that are kept as candidates for `--show`."""
 
-_BY_CHANCE = (StoppedBy.SECONDS, StoppedBy.MEMORY, StoppedBy.USER)
+_BY_CHANCE = (StoppedBy.SECONDS, StoppedBy.MEMORY, StoppedBy.USER, StoppedBy.VALUES)
 """Reasons that stop a search at a different walk each time. Reports that arrived out of turn may then count, too."""
 
 
@@ -103,10 +105,12 @@ class Exploration:
         rounds = Rounds(self._contexts, self.profile, self.seed, self.show > 0, self.focus)
         with closing(Workers(rounds, self.workers)) as workers:
             try:
-                with deadline(self.stop.stops_functions):
+                with deadline(self.stop.stops_functions), value_limit():
                     self._add_reports(workers)
             except Overdue:
                 self.cut = INTERRUPTED if self.stop.interrupted else seconds_bound(self.profile.seconds)
+            except TooManyValuesError as error:
+                self.cut = values_bound(error)
             for report in workers.ahead() if stopped_by(self.cut) in _BY_CHANCE else ():
                 self._add(report)
         self.cut = self.cut or StopReason(f"{self.examples:,} scenarios")
@@ -114,7 +118,7 @@ class Exploration:
     def _add_reports(self, workers: Workers) -> None:
         for report in workers.reports():
             if report is not None:
-                with deadline(lambda: False):  # what a walk has found must not get lost
+                with deadline(lambda: False), value_limit(SPARE_VALUES):  # what a walk has found must not get lost
                     self._add(report)
             self.stop.other_bytes, self.stop.expects_finding = workers.other_bytes, workers.has_refuted
             self.cut = self._reason_to_end()

@@ -23,6 +23,7 @@ from clusterproof.checker.interrupts import deferred_interrupts
 from clusterproof.checker.results.result import CheckResult
 from clusterproof.checker.results.stop_reason import INTERRUPTED
 from clusterproof.checker.search.shared.search_options import Progress
+from clusterproof.runtime.value_limit import SPARE_VALUES, value_limit
 from clusterproof.system import Bounds, System
 
 
@@ -127,5 +128,5 @@ def _run(exploration: Exploration, database: ExampleDatabase, *, has_reactions: 
         except KeyboardInterrupt:
             exploration.cut = INTERRUPTED
         exploration.walking_seconds = work_clock.now() - walking
-    with deferred_interrupts() as interrupted:
+    with deferred_interrupts() as interrupted, value_limit(SPARE_VALUES // 2):  # the rest is for the traces
         shrink_findings(exploration, interrupted, has_reactions=has_reactions)

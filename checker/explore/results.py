@@ -20,7 +20,7 @@ from clusterproof.checker.results.coverage import PROVES_NOTHING, Coverage
 from clusterproof.checker.results.reasons import NOT_GIVEN_IN_RUNS, joined_reasons
 from clusterproof.checker.results.result import CheckResult, PropertyResult, unless_voided
 from clusterproof.checker.results.result import Exploration as Explored
-from clusterproof.checker.results.stop_reason import StopReason, quoting
+from clusterproof.checker.results.stop_reason import StoppedBy, StopReason, quoting
 from clusterproof.checker.results.trace import Trace
 from clusterproof.checker.results.verdict import Verdict
 from clusterproof.checker.search.replay.building import build_run
@@ -146,6 +146,9 @@ def _result(
         return _with_traces(exploration, instance, Verdict.REFUTED, found)
     if exploration.error:
         return result_for(instance, Verdict.ERROR, exploration.error)
+    cut = exploration.cut
+    if cut and cut.by is StoppedBy.VALUES and not any(tally.walks for tally in exploration.tallies.values()):
+        return result_for(instance, Verdict.UNDETERMINED, cut)
     if not claims and not watches_given(instance):
         return result_for(instance, None, "made no claim in these runs")
     if exploration.chosen is not None and instance.prop.name in never_given:

@@ -15,6 +15,7 @@ from clusterproof.checker.search.shared.breadth_first import Path
 from clusterproof.checker.search.walks.candidates import stem_of, try_steps
 from clusterproof.checker.search.walks.context import WalkContext
 from clusterproof.checker.search.walks.shrink import for_any_object, shrunk
+from clusterproof.runtime.value_limit import TooManyValuesError
 
 SECONDS_AFTER_INTERRUPT = 3.0
 """The time for shrinking after Ctrl-C."""
@@ -39,7 +40,7 @@ def shrink_findings(exploration: Exploration, interrupted: Sequence[bool], *, ha
     by_events = exploration.findings.by_events
     max_states = MAX_STATES_BY_EVENTS if by_events or has_reactions else MAX_STATES
     if not by_events:
-        with contextlib.suppress(KeyboardInterrupt):
+        with contextlib.suppress(KeyboardInterrupt, TooManyValuesError):
             _for_other_objects(exploration, (work_clock.now() + end) / 2, interrupted)
     _keep_minimal(exploration)
     found = sorted(exploration.findings.all(), key=_length)
@@ -47,7 +48,7 @@ def shrink_findings(exploration: Exploration, interrupted: Sequence[bool], *, ha
     for number, finding in enumerate(found):
         left = (end - work_clock.now()) / (len(found) - number)
         deadline = work_clock.now() + (0.0 if interrupted else left)
-        with contextlib.suppress(KeyboardInterrupt):
+        with contextlib.suppress(KeyboardInterrupt, TooManyValuesError):
             finding.example = shrunk(
                 finding.context,
                 finding.example,

@@ -5,6 +5,8 @@ from __future__ import annotations
 from enum import Enum
 from typing import Self
 
+from clusterproof.runtime.value_limit import TooManyValuesError
+
 
 class StoppedBy(Enum):
     """The kinds of reasons that stop a search."""
@@ -15,6 +17,7 @@ class StoppedBy(Enum):
     DEPTH = "the bound on depth"
     SECONDS = "the bound on seconds"
     MEMORY = "the bound on memory, or no memory left"
+    VALUES = "the limit on the values of one field"
     REFUTATION = "the first refutation, or the time after it"
     DECISION = "every property is decided"
     ERROR = "an exception of a user's function"
@@ -127,6 +130,11 @@ def seconds_bound(seconds: float) -> StopReason:
 def memory_bound(size: str) -> StopReason:
     """The bound on memory was reached."""
     return BoundReached(f"the bound of {size} of memory", StoppedBy.MEMORY)
+
+
+def values_bound(error: TooManyValuesError) -> StopReason:
+    """A field has taken more values than the checker can number. No option raises this limit."""
+    return StopReason(str(error), StoppedBy.VALUES)
 
 
 def more_seconds_over(seconds: float) -> StopReason:

@@ -9,6 +9,7 @@ import traceback
 from clusterproof.checker.request.errors import Place, UsageError, one_line
 from clusterproof.checker.search.shared.memory import address_limit, no_memory
 from clusterproof.errors import ImpureError, SpecError, UserCodeError
+from clusterproof.runtime.value_limit import TooManyValuesError
 
 USAGE_ERROR = 2
 UNDETERMINED = 3
@@ -40,7 +41,7 @@ def message_and_code(error: BaseException) -> tuple[str, int]:
         return f"specification: {error}", USAGE_ERROR if isinstance(error, SpecError) else INTERNAL_ERROR
     if isinstance(error, (UsageError, *_file_errors())):
         return "\n".join([one_line(error), *getattr(error, "__notes__", ())]), USAGE_ERROR
-    if isinstance(error, UnbuiltSystemError):
+    if isinstance(error, (UnbuiltSystemError, TooManyValuesError)):
         return str(error), UNDETERMINED
     if isinstance(error, OSError) and error.filename:
         return f"{error.filename}: {error.strerror}", USAGE_ERROR

@@ -9,6 +9,7 @@ from __future__ import annotations
 from array import array
 from bisect import bisect_right
 from collections.abc import Callable
+from contextlib import suppress
 from typing import Protocol
 
 from attrs import Factory, field
@@ -23,6 +24,7 @@ from clusterproof.checker.results.stop_reason import (
     StopReason,
     depth_bound,
     states_bound,
+    values_bound,
 )
 from clusterproof.checker.search.graphs.graph import Graph
 from clusterproof.checker.search.shared.memory import no_memory
@@ -33,6 +35,7 @@ from clusterproof.deadlines import Overdue
 from clusterproof.errors import ImpureError, UserCodeError
 from clusterproof.runtime.compiled import Compiled
 from clusterproof.runtime.instances import Instance, Step
+from clusterproof.runtime.value_limit import TooManyValuesError
 
 StepName = tuple[Instance, str]
 """The name of a step: its instance, and the label of its choices."""
@@ -192,13 +195,16 @@ class Search(SearchState):
                 self.cut = cut.why
             except KeyboardInterrupt:  # raised by a callback; the signal itself is only recorded
                 self.cut = INTERRUPTED
+            except TooManyValuesError as error:
+                self.cut = values_bound(error)
             except MemoryError:
                 self.cut = no_memory()
             except (UserCodeError, ImpureError) as error:
                 self.cut, self.error = USER_ERROR, error
             if observed < len(self.rows):
                 self.levels.append(observed)
-                self.observer.on_states(self, range(observed, len(self.rows)))
+                with suppress(TooManyValuesError):  # the search has stopped, so it proves nothing
+                    self.observer.on_states(self, range(observed, len(self.rows)))
         self.seconds = work_clock.now() - started
 
     @property

@@ -18,6 +18,7 @@ from clusterproof.groups import grouped
 from clusterproof.runtime.compiled import Compiled
 from clusterproof.runtime.evaluation import Judgement
 from clusterproof.runtime.instances import PropertyInstance, Step
+from clusterproof.runtime.value_limit import TooManyValuesError
 
 LIVENESS: frozenset[Kind] = RESPONSES | {"eventually_always", "always_eventually", "promise"}
 
@@ -177,7 +178,8 @@ class Monitor:
         return bool(self.findings) and all(finding.settled for finding in self.findings)
 
     def on_states(self, search: Search, states: range) -> None:
-        """Evaluate the properties on all states at one depth."""
+        """Evaluate the properties on all states at one depth. Raises TooManyValuesError at the end."""
+        too_many = None
         for finding in self.findings:
             if finding.kind == "step" or finding.error is not None:
                 continue
@@ -187,10 +189,15 @@ class Monitor:
                     check_state(finding, search, state)
                 except Overdue:  # the search is cut before it expands this state, so it proves nothing
                     self._skip(finding)
+                except TooManyValuesError as error:  # the same
+                    self._skip(finding)
+                    too_many = error
                 except (UserCodeError, ImpureError) as error:
                     finding.error = error
                     finding.error_location = _state_location(search, state)
                     break
+        if too_many is not None:
+            raise too_many
 
     def on_step(self, search: Search, source: int, step: Step) -> None:
         """Evaluate the step properties on one step."""

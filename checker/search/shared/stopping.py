@@ -14,11 +14,13 @@ from clusterproof.checker.results.stop_reason import (
     memory_bound,
     more_seconds_over,
     seconds_bound,
+    values_bound,
 )
 from clusterproof.checker.search.shared.memory import free_bytes, no_memory, resident_bytes, size_text
 from clusterproof.checker.search.shared.search_options import Progress, SearchOptions
 from clusterproof.data_classes import define
 from clusterproof.deadlines import Overdue, deadline
+from clusterproof.runtime.value_limit import TooManyValuesError, value_limit
 
 MEMORY_EVERY_SECONDS = 0.05
 """The time between two measurements of the memory."""
@@ -93,7 +95,7 @@ class Watchdog:
 
     @contextmanager
     def stopping_functions(self) -> Iterator[None]:
-        """Let the functions of a system ask whether time is up. If one stops with Overdue, raise Cut."""
+        """Let the functions of a system ask whether time is up. Raise Cut if one stops, or has too many values."""
 
         def is_overdue() -> bool:
             try:
@@ -103,8 +105,10 @@ class Watchdog:
             return False
 
         try:
-            with deadline(is_overdue):
+            with deadline(is_overdue), value_limit():
                 yield
+        except TooManyValuesError as error:
+            raise Cut(values_bound(error), by_chance=True) from None
         except Overdue:
             self.check_deadline()
             raise

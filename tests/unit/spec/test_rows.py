@@ -2,7 +2,6 @@
 
 from __future__ import annotations
 
-import sys
 from typing import Any, NewType
 
 import pytest
@@ -12,6 +11,7 @@ from support.systems.language import A, B, C, Color, House, Lamp
 
 from clusterproof import Map, SetOf, SpecError, Table, Timer, evolve, field, state
 from clusterproof.runtime.schema import Schema, patch
+from clusterproof.runtime.value_limit import TooManyValuesError, value_limit
 
 Inner = NewType("Inner", str)
 ids = st.sampled_from((A, B, C))
@@ -74,13 +74,16 @@ def test_a_slot_may_take_many_values():
 
 
 def test_a_slot_cannot_take_endlessly_many_values(monkeypatch: pytest.MonkeyPatch):
-    """If a slot has too many values, the error says how to limit them."""
-    monkeypatch.setattr(sys, "maxunicode", 9)
+    """Within a search, a full slot takes only known values. Afterwards it has spare ones."""
+    monkeypatch.setattr("clusterproof.runtime.value_limit.MAX_VALUES", 9)
     schema = Schema(Lamp())
     slot = schema.root.children["size"].slot
 
-    with pytest.raises(SpecError, match=r"^size has taken more than a million values.\n  limit it"):
-        [schema.encode(slot, number) for number in range(12)]
+    with value_limit():
+        assert [schema.encode(slot, number % 9) for number in range(12)][-1] == chr(2)
+        with pytest.raises(TooManyValuesError, match=r"^size has taken 9 values, the limit of clusterproof"):
+            schema.encode(slot, 9)
+    assert schema.encode(slot, 9) == chr(9)
 
 
 @pytest.mark.slow

@@ -228,6 +228,8 @@ class _Rounds:
             return ""
         if stopped_by(self.runs[-1].cut) is StoppedBy.USER:
             return INTERRUPTED
+        if (cut := self.runs[-1].cut) and cut.by is StoppedBy.VALUES:  # the next search would have the same values
+            return cut
         if self.options.stop_at_first and self.time.refuted_at is not None:
             return FIRST_REFUTATION
         left = self._remaining().bounds.seconds

@@ -33,6 +33,7 @@ from clusterproof.errors import SpecError
 from clusterproof.runtime.action_parts import IndivisibleError
 from clusterproof.runtime.compiled import Compiled
 from clusterproof.runtime.instances import PropertyInstance
+from clusterproof.runtime.value_limit import TooManyValuesError, value_limit
 
 
 @frozen
@@ -61,7 +62,12 @@ def explore(
         options = attrs.evolve(options, keep_rows=True)
     wants_graph = options.find_ends or has_clock(compiled) or any(finding.kind in LIVENESS for finding in findings)
     try:
-        search = LearnedSearch(compiled, options, findings, wants_graph, classes, constraint_findings(compiled))
+        with value_limit():
+            search = LearnedSearch(compiled, options, findings, wants_graph, classes, constraint_findings(compiled))
+    except TooManyValuesError:
+        if classes is None:
+            raise
+        return explore(compiled, properties, options)  # it renames no values
     except Cut:  # the time ran out while known values were renamed; a search without merging reports that
         return explore(compiled, properties, options.after(math.inf))
     try:
@@ -85,7 +91,7 @@ def explore(
             return None
         try:
             return graph.find_loop(finding)
-        except (UnreachedLoopError, TooManyStatesError, SpecError):
+        except (UnreachedLoopError, TooManyStatesError, TooManyValuesError, SpecError):
             unmerged.add(finding.instance)
             return None
 

@@ -11,7 +11,14 @@ from numpy.typing import NDArray
 
 from clusterproof.checker import work_clock
 from clusterproof.checker.interrupts import deferred_interrupts, was_interrupted
-from clusterproof.checker.results.stop_reason import INTERRUPTED, USER_ERROR, calls_bound, seconds_bound, states_bound
+from clusterproof.checker.results.stop_reason import (
+    INTERRUPTED,
+    USER_ERROR,
+    calls_bound,
+    seconds_bound,
+    states_bound,
+    values_bound,
+)
 from clusterproof.checker.search.engines.learned.loops import kernel_orbits, kernel_table
 from clusterproof.checker.search.engines.learned.search.constraint import within
 from clusterproof.checker.search.engines.learned.search.fingerprints import fingerprints_of
@@ -22,6 +29,7 @@ from clusterproof.checker.search.shared.breadth_first import LevelCounts
 from clusterproof.checker.search.shared.stopping import Cut, Watchdog
 from clusterproof.data_classes import define
 from clusterproof.errors import ImpureError, UserCodeError
+from clusterproof.runtime.value_limit import TooManyValuesError, value_limit
 
 if TYPE_CHECKING:
     from clusterproof.checker.search.engines.learned.search.checkpoint import Checkpointer
@@ -73,6 +81,8 @@ class LearnedSearch(SearchData):
                 self.cut, by_chance = cut.why, cut.by_chance
             except KeyboardInterrupt:  # raised by a callback; the signal itself is only recorded
                 self.cut, by_chance = INTERRUPTED, True
+            except TooManyValuesError as error:  # a checkpoint could not repeat the call that has failed
+                self.cut, by_chance = values_bound(error), True
             except (UserCodeError, ImpureError) as error:
                 self.cut, self.error = USER_ERROR, error
             self._end()
@@ -112,7 +122,8 @@ class LearnedSearch(SearchData):
         if self.options.keep_rows:
             self.kept_rows.append(self.overflow.kept(self.level))
         self.marks.append(np.zeros(len(self.level), np.uint8))
-        self.monitor.check_level(self.level, self.trail.first[-1], self.output)
+        with value_limit():
+            self.monitor.check_level(self.level, self.trail.first[-1], self.output)
         if was_interrupted():  # then some states may be unchecked
             raise Cut(INTERRUPTED, by_chance=True)
         if self.options.is_late:  # the same
@@ -184,6 +195,6 @@ class LearnedSearch(SearchData):
     def _end(self) -> None:
         """Evaluate the properties on a last, unchecked level, and drop the frontier."""
         if len(self.marks) < len(self.trail.first):
-            with suppress(Cut):  # the disk is full; something else has ended the search before
+            with suppress(Cut, TooManyValuesError):  # something else has ended the search before
                 self._check_level()
         self.level, self.hashes = self.level[:0], self.hashes[:0]

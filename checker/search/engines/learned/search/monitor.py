@@ -55,17 +55,19 @@ class TreeMonitor:
         findings = self.learner.state_findings
         is_liveness = [finding.kind in LIVENESS for finding in findings]
         liveness_values = np.zeros((sum(is_liveness), len(rows)), np.uint8)
-        for start in range(0, len(rows), MISSES) if findings else ():
-            if was_interrupted():
-                break
-            part = rows[start : start + MISSES]
-            todo, values = np.arange(len(part), dtype=np.int32), np.zeros((len(findings), len(part)), np.uint8)
-            self._check_with_trees(part, first + start, todo, values, output)
-            with suppress(Cut), deferred_interrupts() as interrupted:
-                self._check_in_pieces(part, first + start, values, interrupted)
-            liveness_values[:, start : start + len(part)] = values[is_liveness]
-        self._report_states()
-        self.add_liveness_values(liveness_values)
+        try:
+            for start in range(0, len(rows), MISSES) if findings else ():
+                if was_interrupted():
+                    break
+                part = rows[start : start + MISSES]
+                todo, values = np.arange(len(part), dtype=np.int32), np.zeros((len(findings), len(part)), np.uint8)
+                self._check_with_trees(part, first + start, todo, values, output)
+                with suppress(Cut), deferred_interrupts() as interrupted:
+                    self._check_in_pieces(part, first + start, values, interrupted)
+                liveness_values[:, start : start + len(part)] = values[is_liveness]
+        finally:  # a mapping may have too many values, and then the findings so far count
+            self._report_states()
+            self.add_liveness_values(liveness_values)
 
     def add_liveness_values(self, values: NDArray[np.uint8]) -> None:
         """Store the values of the liveness properties for a level."""
