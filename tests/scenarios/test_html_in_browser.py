@@ -79,6 +79,9 @@ def test_a_cell_leads_to_its_picture(open_page: PageOpener) -> None:
     assert text.index("drain Deployment/cart REFUTED Deployment/till REFUTED") < text.index("What can go wrong")
     assert ("till-a" in drawn, "cart-a" in drawn) == (True, False)
 
+    cell = open_page(written(), width=390).locator("#answers td").first
+    assert cell.evaluate("(cell) => getComputedStyle(cell, '::before').display") == "block"  # it names the event
+
 
 def test_what_is_proved_is_not_also_unchecked(open_page: PageOpener) -> None:
     """Pods that never exist make no claim, and no part of the page therefore calls their property unchecked."""

@@ -66,7 +66,7 @@ function answerTable({ headings, rows, legend }) {
   return element("section", { id: "answers", "aria-label": "Answers" },
     map && element("h2", null, "All answers"),
     element("div", { class: "scroll", tabindex: 0, role: "region", "aria-label": "Table of answers" },
-      element("table", { class: headings.length > 4 ? "answers" : "answers few", role: "table" },
+      element("table", { class: headings[0] === "Answer" ? "answers few" : "answers", role: "table" },
         element("thead", { role: "rowgroup" }, element("tr", { role: "row" }, headings.map((heading) => element("th", { role: "columnheader", scope: "col" }, heading)))),
         element("tbody", { role: "rowgroup" }, rows.map((row) => element("tr", { role: "row" }, row.map(cell)))))),
     legend.map((line) => element("p", { class: "legend" }, line)));

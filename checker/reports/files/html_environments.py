@@ -20,12 +20,14 @@ def joined_document(first: Report, reports: Mapping[str, Report]) -> Document:
     worst, title = next(iter(pages.values())), next(filter(None, (each.title for each in pages.values())), "")
     grades = {each.grade for each in pages.values()}
     rows = [{"Environment": Cell(text=name), **row} for name, each in pages.items() for row in each.table.named_rows]
+    cards = [(name, card) for name, each in pages.items() for card in each.cards]
     return evolve(
         worst,
+        command="; ".join(filter(None, (each.command for each in pages.values()))),
         title=title or f"clusterproof {first.command}",
         grade="waiting" if worst.grade == "good" and "waiting" in grades else worst.grade,
         table=Table.of(rows, (line for each in pages.values() for line in each.table.legend)),
-        cards=tuple(evolve(e, title=f"{e.title} (in {name})") for name, each in pages.items() for e in each.cards),
+        cards=tuple(evolve(card, title=f"{card.title.removesuffix('.')} (in {name})") for name, card in cards),
         facts=tuple((f"{heading} ({name})", lines) for name, each in pages.items() for heading, lines in each.facts),
     )
 

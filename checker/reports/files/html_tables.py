@@ -49,7 +49,8 @@ def answer_table(outcome: ReportData, stories: Mapping[Place, Story | None]) -> 
 
 
 def _cell(word: str, story: Story | None) -> Cell:
-    return Cell(text=word, grade=_GRADES.get(word, "accepted" if story else ""), story=story)
+    is_excused = word.startswith(f"{Verdict.REFUTED.value}, ")
+    return Cell(text=word, grade="accepted" if is_excused else _GRADES.get(word, ""), story=story)
 
 
 def _event_table(outcome: ReportData, stories: Mapping[Place, Story | None]) -> Table:

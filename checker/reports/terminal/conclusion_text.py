@@ -11,7 +11,7 @@ from clusterproof.checker.reports.conclusion.report_data import ReportData
 from clusterproof.checker.reports.conclusion.room_answer import room_answer
 from clusterproof.checker.reports.diagnostics.diagnostic import Diagnostic
 from clusterproof.checker.reports.terminal.event_table import fits_a_screen, meaning
-from clusterproof.checker.reports.terminal.first_screen import scope_rows
+from clusterproof.checker.reports.terminal.first_screen import scope_rows, unbroken_properties
 from clusterproof.checker.reports.terminal.invariants import invariants_line
 from clusterproof.checker.reports.terminal.passages import passages
 from clusterproof.checker.reports.terminal.property_answers import property_answers
@@ -41,7 +41,9 @@ class ConclusionText:
 def conclusion_text(outcome: ReportData, diagnostics: Sequence[Diagnostic]) -> ConclusionText:
     """The words for a cluster or a specification. The screen of a specification has no headline."""
     is_cluster, names = outcome.subject.is_cluster, outcome.terminal.names
-    sentences = answer_sentences(outcome, has_table=fits_a_screen(outcome)) if is_cluster else ()
+    sentences = (
+        answer_sentences(outcome, has_table=fits_a_screen(outcome)) if is_cluster else unbroken_properties(outcome)
+    )
     return ConclusionText(
         headline=first_line(outcome, diagnostics) if is_cluster else _headline(outcome),
         sentences=tuple(map(names.sentence, filter(None, sentences))),

@@ -120,12 +120,7 @@ def _others(outcome: ReportData) -> Iterator[str]:
     proved = [name for name, found in verdicts.items() if found == {Verdict.PROVED}]
     failed = [name for name, found in verdicts.items() if found & {Verdict.REFUTED, Verdict.ERROR}]
     if outcome.result.coverage is not None:
-        failed = [*{*failed, *(one.name for one in outcome.result.properties if one.is_gap)}]
-        unbroken = properties(len(verdicts) - len(failed), "other" if failed else "")
-        text = f"The random search found no counterexample to {unbroken}. This is not a proof."
-        if FIRST_REFUTATION in outcome.cut:
-            text = f"--stop-at-first ended the search before it had checked {unbroken}."
-        yield from outcome.terminal.row("", text, 0) if len(verdicts) > len(failed) else ()
+        yield from (line for each in unbroken_properties(outcome) for line in outcome.terminal.row("", each, 0))
     elif not verdicts:
         yield from _nothing_checked(outcome)
     else:
@@ -141,6 +136,19 @@ def _others(outcome: ReportData) -> Iterator[str]:
             yield from headline(outcome.terminal, Verdict.PROVED, plain[0], [])
         elif plain:
             yield f"{properties(len(plain), 'other')} {'holds' if len(plain) == 1 else 'hold'}."
+
+
+def unbroken_properties(outcome: ReportData) -> Iterator[str]:
+    """A sentence on those that a random search has not refuted, if there are any."""
+    failed = {e.name for e in outcome.result.properties if e.is_gap or e.verdict in (Verdict.REFUTED, Verdict.ERROR)}
+    count = len(outcome.verdicts_by_property) - len(failed)
+    if outcome.result.coverage is None or not count:
+        return
+    unbroken = properties(count, "other" if failed else "")
+    if FIRST_REFUTATION in outcome.cut:
+        yield f"--stop-at-first ended the search before it had checked {unbroken}."
+    else:
+        yield f"The random search found no counterexample to {unbroken}. This is not a proof."
 
 
 def _but(limits: Sequence[Limit]) -> str:

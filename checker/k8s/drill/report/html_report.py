@@ -27,7 +27,7 @@ from clusterproof.checker.reports.files.cluster_run import picture_state
 from clusterproof.checker.request.command_lines import command_of
 from clusterproof.checker.request.request import Request
 from clusterproof.event_names import shown_event
-from clusterproof.wording import capitalized, listed, paragraph
+from clusterproof.wording import capitalized, paragraph, some_of
 
 _COLOURS: Mapping[Level, Colour] = {
     "ok": "good",
@@ -83,7 +83,7 @@ def _outages(result: DrillResult, entries: Sequence[Entry]) -> Iterator[str]:
         names = short_names(result.by_name)
         yield f"{first.text}."
         if others := dict.fromkeys(names[each.about] for each in failing.values() if each.about != first.about):
-            yield f"There are also findings for {listed(others)}."
+            yield f"There are also findings for {some_of(others)}."
 
 
 def _story(result: DrillResult, name: str, row: ServiceResult, event: Event, asked: Request) -> Story:

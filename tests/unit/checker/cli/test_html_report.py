@@ -55,6 +55,14 @@ def test_a_drill_as_a_page(command: Callable[..., Any]) -> None:
     assert (pod["name"], pod["really"], pod["reported"], pod["unnoticed"]) == ("web-a", "dead", "1/1 Running", True)
 
 
+@pytest.mark.usefixtures("web")
+def test_the_page_of_a_change_begins_like_its_screen(command: Callable[..., Any]) -> None:
+    """With an earlier version, the answer is what has changed."""
+    ran = command("drill", "-f", "web.yaml", "--from", "web.yaml", "--html", "out.html")
+
+    assert data_of("out.html")["headline"] == ran.out.splitlines()[0]
+
+
 def test_a_refutation_without_a_trace_has_the_card_of_its_error(web: Path, command: Callable[..., Any]) -> None:
     """The loss of the only node has one card, with the code by which users accept it."""
     web.write_text(builder.as_text(*workers(4000), *running("web", 100, "n1")))
@@ -165,6 +173,18 @@ def test_a_property_has_one_answer(command: Callable[..., Any]) -> None:
     assert accepted["table"]["rows"][0][0]["story"] == 0
 
 
+@pytest.mark.usefixtures("here")
+def test_a_random_search_claims_no_proof(command: Callable[..., Any]) -> None:
+    """The page of a specification has the sentence of the screen on what a random search has not refuted."""
+    Path("doors.py").write_text(DOORS)
+    ran = command("explore", "doors.py:plain", "--examples=5", "--database=none", "--cores=1", "--html=out.html")
+    page = data_of("out.html")
+
+    assert page["subtitle"].endswith("This is not a proof.")
+    assert page["subtitle"] in ran.screen
+    assert texts(page)[1:] == [["none found", "has-doors"]]
+
+
 def test_the_legend_explains_the_words_of_the_table(web: Path, command: Callable[..., Any]) -> None:
     """The row of a Job and a simulated cell are explained, and a plain proof needs no such lines."""
     words = ("prove", "web.yaml", "--cores=1", "--html=out.html", "--event=container-crash")
@@ -203,6 +223,6 @@ def test_all_answers_of_a_drill_have_their_own_cell(web: Path, command: Callable
 
     assert texts(page)[0][2:] == ["node\nunreachable", "node lost\nafter drain"]
     assert [page["stories"][row[2]["story"]]["title"].split()[0] for row in page["table"]["rows"]] == ["a", "b", "c"]
-    assert page["subtitle"].startswith("There are also findings for b, c.")
+    assert page["subtitle"].startswith("There are also findings for b and c.")
     further = page["cards"][0]["code"][-1]
     assert ("emptyDir" in further["text"], "emptyDir" in further["after"][-1]) == (False, True)
