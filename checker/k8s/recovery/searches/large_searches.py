@@ -34,8 +34,8 @@ MAX_STATES = 20_000
 MAX_WORK = 280_000
 """The same in states times pods, because each pod makes a state more expensive.
 
-Up to 14 pods keep all their states. The reboot of a plain Deployment fits up to 33 replicas, and with all
-`ALLOWANCES_OF_A_RUN` up to 53, where `MAX_STATES` ends it.
+Up to 14 pods keep all their states. The reboot of a plain Deployment fits up to 33 replicas. With all
+`ALLOWANCES_OF_A_RUN`, it fits up to a little over 50, where `MAX_STATES` ends it.
 """
 GENERAL_STATES_FACTOR = 10
 """Both count the states of the engine `termination`. The general engines find about this many for the same work."""
