@@ -24,6 +24,7 @@ from clusterproof import (
 from clusterproof.checker.check import check_system
 from clusterproof.checker.results.result import CheckResult
 from clusterproof.checker.results.verdict import Verdict
+from clusterproof.models import mini_cluster
 from clusterproof.runtime.schema import Schema
 
 Hook = NewType("Hook", int)
@@ -48,6 +49,15 @@ class Hall:
     number: int = 0
     log: tuple[int, ...] = ()
     seen: frozenset[int] = frozenset()
+
+
+@state
+class Rack:
+    """Nodes that a built-in function can count."""
+
+    nodes: Map[mini_cluster.NodeId, mini_cluster.Node]
+    day: int = 0
+    has_rung: bool = False
 
 
 def hall(change: Callable[[Hall], None], *claims: Callable[[Hall], Claims]) -> System[Hall]:
@@ -136,6 +146,40 @@ def sees_ones_and_truths(s: Hall) -> None:
 def test_actions_have_the_same_steps(change: Callable[[Hall], None]) -> None:
     """Choices, marks, counts and moved records stay in their run, and equal members of other types are told apart."""
     assert facts(in_batches(hall(change))) == facts(check_system(hall(change), engine="reference", audit=False))
+
+
+def test_a_count_sees_what_its_statement_has_assigned() -> None:
+    """Counts with a built-in function have a cache, which knows only the row."""
+    admin, node = Component("admin"), mini_cluster.NodeId("a")
+
+    def reboot(s: Rack) -> None:
+        s.nodes[node].up = False
+        s.has_rung = s.nodes.count(mini_cluster.is_down, s) > 0
+        s.nodes[node].up = True
+
+    @admin.action
+    def work(s: Rack) -> None:
+        require(s.nodes.count(mini_cluster.is_down, s) == 0 and s.day < 12)
+        s.day += 1
+        if s.day == 10:
+            reboot(s)
+
+    @always
+    def is_quiet(s: Rack) -> Claims:
+        yield claim(not s.has_rung, "the alarm never rings")
+
+    system = System(Rack(nodes=Map({node: mini_cluster.Node()})), components=[admin], properties=[is_quiet])
+    assert [each.verdict for each in in_batches(system).properties] == [Verdict.REFUTED]
+
+
+def test_a_stored_tuple_keeps_its_members() -> None:
+    """A specification may compare one with `is`, although an equal object has been stored elsewhere."""
+    schema = Schema(hall(swaps).initial_states[0])
+    first, second = Coat(size=7), Coat(size=7)
+    slot = schema.root.children["log"].slot
+    schema.encode(slot, (first, first))
+
+    assert schema.decode[slot][ord(schema.encode(slot, (second,)))][0] is second
 
 
 def test_a_new_tuple_is_accepted_at_once_only_for_known_members() -> None:
