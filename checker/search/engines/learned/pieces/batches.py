@@ -36,13 +36,21 @@ class Batch:
     @staticmethod
     def of(registers: NDArray[np.int32], slots: int, pause: Callable[[int], None]) -> Batch:
         """A batch without results. registers: [rows, registers]."""
-        text = registers[:, : 2 * slots].tobytes().decode("utf-32-le", "surrogatepass")
-        rows = [text[at : at + slots] for at in range(0, len(text), slots)] if slots else [""] * 2 * len(registers)
-        return Batch(rows[::2], rows[1::2], lambda register: registers[:, register].tolist(), pause)
+        rows, afters = _as_rows(registers[:, :slots]), _as_rows(registers[:, slots : 2 * slots])
+        return Batch(rows, afters, lambda register: registers[:, register].tolist(), pause)
 
     def only(self, at: int) -> Batch:
         """A new batch with one of the rows."""
         return Batch([self.rows[at]], [self.afters[at]], lambda register: [self.column(register)[at]], lambda _: None)
+
+
+def _as_rows(values: NDArray[np.int32]) -> list[str]:
+    """The rows with these values. Those after a step are mostly all 0, because only step properties have them."""
+    count, slots = values.shape
+    if not values.any():
+        return ["\0" * slots] * count
+    text = values.tobytes().decode("utf-32-le", "surrogatepass")
+    return [text[at : at + slots] for at in range(0, len(text), slots)]
 
 
 class BatchPiece:

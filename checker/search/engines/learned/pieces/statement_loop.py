@@ -145,7 +145,7 @@ class StatementPiece(BatchPiece):
                 batch.folds[at] = folds
                 all_reads.append(folds.all_reads())
             else:
-                all_reads.append(recorder.reads)
+                all_reads.append(tuple(recorder.reads))  # thousands of dicts would not stay in the processor's cache
             try:
                 has_changed = contents != copies
             except Exception:  # noqa: BLE001  (a new part may be anything)

@@ -24,6 +24,9 @@ COPIED: dict[Any, Callable[[Any], Any]] = {
 }
 """The containers of which each statement gets a copy, and how each is stored. Two variables must not share one."""
 
+_EXACT = frozenset({int, str})
+"""Values of these types are equal only if nothing tells them apart, unlike 1 and True, or 0.0 and -0.0."""
+
 _view_of = attrgetter("view")
 
 
@@ -56,6 +59,8 @@ class Variables:
     def number(self, value: Any) -> int:
         """The number of a plain value, a container of plain values, or a place in the state. Raises UnstorableError."""
         cls = type(value)
+        if cls is list and _EXACT.issuperset(map(type, value)):  # the short way, for the most usual container
+            return self._number((cls, stored := tuple(value)), stored, cls)
         if cls in COPIED:
             stored = COPIED[cls](value)
             if identity := plain_identity(stored):

@@ -222,9 +222,21 @@ def false_by_a_variable(s: Hall) -> Claims:
     yield claim(number == 0, "it is below nine")
 
 
+def false_by_the_type_of_a_member(s: Hall) -> Claims:
+    members = [True if s.number == 9 else 1]
+    yield claim(str(members) == "[1]", "it is a number")
+
+
 @pytest.mark.parametrize(
     "claims",
-    [false_on_one_day, made_on_one_day, false_after_another_branch, false_before_a_shared_leaf, false_by_a_variable],
+    [
+        false_by_the_type_of_a_member,
+        false_on_one_day,
+        made_on_one_day,
+        false_after_another_branch,
+        false_before_a_shared_leaf,
+        false_by_a_variable,
+    ],
 )
 def test_properties_make_the_same_claims(claims: Callable[[Hall], Claims]) -> None:
     """Runs share a leaf only if their earlier claims, their own claims and their branches are equal."""
