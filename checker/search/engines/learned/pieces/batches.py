@@ -5,7 +5,6 @@ from __future__ import annotations
 from collections.abc import Callable, Collection, Sequence
 
 import numpy as np
-from attrs import Factory
 from numpy.typing import NDArray
 
 from clusterproof.data_classes import define
@@ -17,31 +16,38 @@ Learned = tuple[Collection[int], Folds | None, Sequence[int]]
 """The result of a piece: the registers that it read, in order; its folds, if any; and its leaf (see `PieceTrees`)."""
 
 
+Pause = Callable[[int], None]
+"""Is called before a function runs, with the index of the row. It may raise Cut."""
+
+
+@define(eq=False)
+class Results:
+    """The parts of `Learned` for each row that has run."""
+
+    reads: list[Collection[int]]
+    leaves: list[Sequence[int]]
+    folds: dict[int, Folds]
+    new_lines: list[int]
+    """The runs that reached a line for the first time, which may depend on the order of a set."""
+
+
 @define(eq=False)
 class Batch:
-    """Some rows of registers, by column, and the parts of `Learned` for each row that has run."""
+    """Some rows of registers, by column, and their results so far."""
 
     rows: list[str]
     afters: list[str]
     column: Callable[[int], list[int]]
     """Returns the values of a register."""
-    pause: Callable[[int], None]
+    pause: Pause
     """As for `PieceCache.learn`, with an index into this batch."""
-    reads: list[Collection[int]] = Factory(list)
-    leaves: list[Sequence[int]] = Factory(list)
-    folds: dict[int, Folds] = Factory(dict)
-    new_lines: list[int] = Factory(list)
-    """The runs that reached a line for the first time, which may depend on the order of a set."""
+    results: Results
 
     @staticmethod
-    def of(registers: NDArray[np.int32], slots: int, pause: Callable[[int], None]) -> Batch:
+    def of(registers: NDArray[np.int32], slots: int, pause: Pause) -> Batch:
         """A batch without results. registers: [rows, registers]."""
         rows, afters = _as_rows(registers[:, :slots]), _as_rows(registers[:, slots : 2 * slots])
-        return Batch(rows, afters, lambda register: registers[:, register].tolist(), pause)
-
-    def only(self, at: int) -> Batch:
-        """A new batch with one of the rows."""
-        return Batch([self.rows[at]], [self.afters[at]], lambda register: [self.column(register)[at]], lambda _: None)
+        return Batch(rows, afters, lambda register: registers[:, register].tolist(), pause, Results([], [], {}, []))
 
 
 def _as_rows(values: NDArray[np.int32]) -> list[str]:
@@ -61,8 +67,3 @@ class BatchPiece:
     def learn_all(self, batch: Batch) -> None:
         """Run on each row of a batch, and add the results to it."""
         raise NotImplementedError
-
-    def learn(self, row: str, after: str, registers: Sequence[int]) -> Learned:
-        """Run on a single row."""
-        self.learn_all(batch := Batch([row], [after], lambda register: [registers[register]], lambda _: None))
-        return batch.reads[0], batch.folds.get(0), batch.leaves[0]

@@ -2,13 +2,20 @@
 
 from __future__ import annotations
 
-from collections.abc import Callable, Iterable, Iterator, Sequence
+from collections.abc import Callable, Iterable, Sequence, Sized
 from itertools import repeat
 from typing import Any, ClassVar
 
 from attrs import field
 
-from clusterproof.checker.search.engines.learned.pieces.batches import PAUSE_EVERY, Batch, BatchPiece
+from clusterproof.checker.search.engines.learned.pieces.batches import (
+    PAUSE_EVERY,
+    Batch,
+    BatchPiece,
+    Learned,
+    Pause,
+    Results,
+)
 from clusterproof.checker.search.engines.learned.pieces.functions import ASK_WHOLE, Function
 from clusterproof.checker.search.engines.learned.pieces.variables import (
     COPIED,
@@ -21,6 +28,9 @@ from clusterproof.runtime.cutting import UNBOUND, Point
 from clusterproof.runtime.evaluation import Evaluator
 from clusterproof.runtime.recorder import Disabled, PoolExhausted
 from clusterproof.runtime.tracing import UnknownCode
+
+Case = tuple[str, str, Sequence[Any], int, int]
+"""A row, the row after the step, and the arguments of a `Runner`."""
 
 Runner = Callable[[Sequence[Any], int, int], Sequence[int]]
 """Takes the inputs of a statement and the registers for the notes and the actor, and returns a leaf."""
@@ -50,6 +60,9 @@ class StatementPiece(BatchPiece):
     _chosen: str = field(init=False)
     _notes: int = field(init=False)
     """The register for notes."""
+    _actor: int = field(init=False)
+    _watched: tuple[Sized, ...] = field(init=False)
+    """`OuterObjects.watched` and `Drafts.records`."""
     _inputs: dict[int, Any] = field(init=False)
     """The registers of the variables that it uses, as its first reads."""
     _branches: list[tuple[Point, list[tuple[str, int, int]]]] = field(init=False)
@@ -67,65 +80,72 @@ class StatementPiece(BatchPiece):
         function.tracer.add_statement(made.run)
         self._evaluator, self._variables = shared.compiled.evaluator, shared.cache.variables
         self._inputs, self._notes = dict.fromkeys(map(function.register, made.inputs)), shared.cache.notes
+        self._actor, self._watched = shared.cache.actor, (*function.outer.watched, *self._evaluator.drafts.records)
         position = {name: index for index, name in enumerate(made.inputs)}
         self._branches = [
             (point, [(name, function.register(name), position.get(name, -1)) for name in outputs])
             for point, outputs in made.branches
         ]
 
+    def learn(self, row: str, after: str, registers: Sequence[int]) -> Learned:
+        """Run the statement on a single row, as random runs do. Raises OutdatedError."""
+        variables, numbers = self._variables, [*map(registers.__getitem__, self._inputs)]
+        has_copies = any(map(variables.makers.__getitem__, numbers))
+        inputs = numbers if has_copies else [*map(variables.stored.__getitem__, numbers)]
+        cases = [(row, after, inputs, registers[self._notes], registers[self._actor])]
+        self._learn(cases, results := Results([], [], {}, []), None, has_copies=has_copies)
+        return results.reads[0], results.folds.get(0), results.leaves[0]
+
     def learn_all(self, batch: Batch) -> None:
         """Run the statement on each row, once for each combination of its choices. Raises OutdatedError."""
-        self._learn_once(batch)
-        evaluator, schema = self._evaluator, self._evaluator.schema
-        if schema.foreign.watched:
-            batch.leaves[:] = [ASK_WHOLE] * len(batch.leaves)
-        elif schema.serial_slots:
-            for at, reads in enumerate(batch.reads):
-                if evaluator.reads_serials(reads) and not self._ignores_digits(batch, at):
-                    batch.leaves[at] = ASK_WHOLE  # the whole function reports it if their digits matter
-
-    def _ignores_digits(self, batch: Batch, at: int) -> bool:
-        """Whether a run that has read serial numbers is known to do the same with larger ones."""
-        if not self.function.shared.is_completed:
-            return False
-        with self._evaluator.schema.other_serials():
-            self._learn_once(other := batch.only(at))
-        batch.new_lines += [at] * len(other.new_lines)
-        return ([*batch.reads[at]], batch.leaves[at]) == ([*other.reads[0]], other.leaves[0])
-
-    def _learn_once(self, batch: Batch) -> None:
-        function, evaluator = self.function, self._evaluator
-        if function.outer.have_changed():
-            raise function.give_up()
-        try:
-            self._run_batch(batch)
-        finally:
-            evaluator.drafts.reset()
-            evaluator.before.row = evaluator.after.row = None
-            function.calls += len(batch.leaves)
-
-    def _cases(self, batch: Batch) -> tuple[Runner, Iterator[tuple[str, str, Sequence[Any], int, int]]]:
-        """The runner for a batch, and for each row: the row, the row after the step, and the runner's arguments."""
         stored, makers = self._variables.stored, self._variables.makers
         columns = [*map(batch.column, self._inputs)]
         has_copies = any(any(map(makers.__getitem__, column)) for column in columns)
         values: Sequence[Iterable[Any]] = columns if has_copies else [map(stored.__getitem__, each) for each in columns]
         inputs = zip(*values, strict=True) if values else repeat((), len(batch.rows))
-        notes, actors = batch.column(self._notes), batch.column(self.function.shared.cache.actor)
-        is_traced = not self.function.tracer.is_idle()  # no row of the batch holds a value that is stored later
+        cases = zip(batch.rows, batch.afters, inputs, batch.column(self._notes), batch.column(self._actor), strict=True)
+        self._learn(cases, batch.results, batch.pause, has_copies=has_copies)
+
+    def _learn(self, cases: Iterable[Case], results: Results, pause: Pause | None, *, has_copies: bool) -> None:
+        function, evaluator, schema = self.function, self._evaluator, self._evaluator.schema
+        if function.outer.have_changed():
+            raise function.give_up()
+        is_traced = not function.tracer.is_idle()  # no row of a batch holds a value that is stored later
         if (run := self._runners.get((is_traced, has_copies))) is None:
             run = self._runners[is_traced, has_copies] = self.runner(is_traced=is_traced, has_copies=has_copies)
-        return run, zip(batch.rows, batch.afters, inputs, notes, actors, strict=True)
+        kept = [*cases] if schema.serial_slots else ()  # these may have to run again
+        try:
+            self._run_cases(run, kept or cases, results, pause)
+            for at, case in enumerate(kept):
+                if evaluator.reads_serials(results.reads[at]) and not self._ignores_digits(run, case, results, at):
+                    results.leaves[at] = ASK_WHOLE  # the whole function reports it if their digits matter
+        except BaseException:
+            evaluator.drafts.reset()
+            raise
+        finally:
+            evaluator.before.row = evaluator.after.row = None
+            function.calls += len(results.leaves)
+        if schema.foreign.watched:
+            results.leaves[:] = [ASK_WHOLE] * len(results.leaves)
 
-    def _run_batch(self, batch: Batch) -> None:
+    def _ignores_digits(self, run: Runner, case: Case, results: Results, at: int) -> bool:
+        """Whether a run that has read serial numbers is known to do the same with larger ones."""
+        if not self.function.shared.is_completed or self._evaluator.schema.foreign.watched:
+            return False
+        with self._evaluator.schema.other_serials():
+            self._run_cases(run, [case], other := Results([], [], {}, []), None)
+        results.new_lines.extend(at for _ in other.new_lines)
+        return (results.reads[at], results.leaves[at]) == (other.reads[0], other.leaves[0])
+
+    def _run_cases(self, run: Runner, cases: Iterable[Case], results: Results, pause: Pause | None) -> None:
         function, evaluator, first_reads = self.function, self._evaluator, self._inputs
         recorder, drafts, before, after = evaluator.recorder, evaluator.drafts, evaluator.before, evaluator.after
-        tracer, leaves, all_reads = function.tracer, batch.leaves, batch.reads
-        (contents, copies), (moved, used, frozen, hashed) = function.outer.watched, drafts.records
-        (run, cases), unreached, is_clean = self._cases(batch), len(tracer.unreached), False
+        tracer, leaves, all_reads = function.tracer, results.leaves, results.reads
+        contents, copies, moved, used, frozen, hashed = self._watched
+        unreached, is_clean = len(tracer.unreached), False
         for at, (before.row, after.row, inputs, notes, actor) in enumerate(cases):
-            if not at % PAUSE_EVERY:
-                batch.pause(at)
+            if not at % PAUSE_EVERY and pause:
+                pause(at)
             if not is_clean:
                 recorder.begin_statement(may_write=self.MAY_WRITE)
             recorder.reads, is_clean = first_reads.copy(), False
@@ -142,7 +162,7 @@ class StatementPiece(BatchPiece):
             if moved or used or frozen or hashed:
                 drafts.reset()
             if recorder.folds and (folds := recorder.recorded_folds()):
-                batch.folds[at] = folds
+                results.folds[at] = folds
                 all_reads.append(folds.all_reads())
             else:
                 all_reads.append(tuple(recorder.reads))  # thousands of dicts would not stay in the processor's cache
@@ -155,7 +175,7 @@ class StatementPiece(BatchPiece):
                 raise function.give_up()
             if unreached and len(tracer.unreached) < unreached:
                 unreached = len(tracer.unreached)
-                batch.new_lines.append(at)
+                results.new_lines.append(at)
 
     def runner(self, *, is_traced: bool, has_copies: bool) -> Runner:
         """The function that runs the statement on the readers' rows, and returns its leaf.

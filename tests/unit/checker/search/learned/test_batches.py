@@ -25,6 +25,7 @@ from clusterproof.checker.check import check_system
 from clusterproof.checker.results.result import CheckResult
 from clusterproof.checker.results.verdict import Verdict
 from clusterproof.models import mini_cluster
+from clusterproof.runtime.compiled import Compiled
 from clusterproof.runtime.schema import Schema
 
 Hook = NewType("Hook", int)
@@ -189,6 +190,19 @@ def test_a_new_tuple_is_accepted_at_once_only_for_known_members() -> None:
     numbers = [schema.plain_number(slot, each) for each in ((1,), (1, 1), (1,), (1, 1.0), (1, [1]))]
 
     assert numbers == [0, 1, 0, -1, -1]
+
+
+def test_the_loop_sees_that_a_record_was_hashed() -> None:
+    """It keeps the containers of the drafts for good, and tidies up only if one of them has content."""
+    compiled = Compiled(hall(swaps))
+    evaluator, records = compiled.evaluator, compiled.evaluator.drafts.records
+
+    def is_seen_after_hashing(s: Hall) -> bool:
+        hash(s.coats[Hook(0)])
+        return any(records)
+
+    assert evaluator.condition(is_seen_after_hashing, (), compiled.initial_rows()[0])[0]
+    assert not any(records)
 
 
 def grows(s: Hall) -> None:
