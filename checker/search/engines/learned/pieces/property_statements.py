@@ -45,7 +45,7 @@ class PropertyStatement(StatementPiece):
                     if made:
                         recorder.reads[self._notes] = None
                     return leaf
-            leaf = self._leaf(branch, result, inputs, earlier, [*map(_note, made)])
+            leaf = self._leaf(branch, result, inputs, earlier, [*map(_note, made)] if made else [])
             if key is not None and leaf[2] == bool(made):  # it writes nothing but notes
                 self._leaves[key] = leaf
             return leaf

@@ -198,13 +198,14 @@ class StatementPiece(BatchPiece):
         for name, register, index in outputs:
             value = values.get(name, UNBOUND)
             is_same = index >= 0 and value is inputs[index]
-            if type(value) not in COPIED:
+            if (cls := type(value)) not in COPIED:
                 if not is_same:
                     writes += register, self._variables.number(value)
             elif id(value) in self.function.outer.reached:
                 writes += register, self._variables.of_lasting(value)
-            elif not (is_same and type(value) is frozenset):
-                if id(value) in copied or (is_unordered(value) and self.function.source.may_show_order(name, point)):
+            elif not (is_same and cls is frozenset):
+                has_no_order = cls is not list and is_unordered(value)
+                if id(value) in copied or (has_no_order and self.function.source.may_show_order(name, point)):
                     raise UnstorableError
                 copied.append(id(value))
                 writes += register, self._variables.number(value)
