@@ -151,7 +151,8 @@ class StatementPiece(BatchPiece):
             recorder.reads, is_clean = first_reads.copy(), False
             try:
                 leaves.append(run(inputs, notes, actor))
-                # Any other run leaves only reads and writes in the recorder, and the next run replaces both.
+                # Any other run leaves its reads and writes, which the next one replaces, and its number of changes,
+                # which only keeps counts from their cache.
                 is_clean = not (
                     recorder.picks or recorder.marks or recorder.labels or recorder.needs_id or recorder.folds_begun
                 )
