@@ -74,7 +74,7 @@ def test_a_slot_may_take_many_values():
 
 
 def test_a_slot_cannot_take_endlessly_many_values(monkeypatch: pytest.MonkeyPatch):
-    """Within a search, a full slot takes only known values. Afterwards it has spare ones."""
+    """Within a search, a full slot takes only known values, and afterwards it has spare ones."""
     monkeypatch.setattr("clusterproof.runtime.value_limit.MAX_VALUES", 9)
     schema = Schema(Lamp())
     slot = schema.root.children["size"].slot
