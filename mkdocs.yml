@@ -14,6 +14,7 @@ nav:
   - README.md
   - Tutorials:
       - tutorials/check-your-manifests.md
+      - tutorials/stop-the-control-plane.md
       - tutorials/write-a-specification.md
   - Guides:
       - guides/check-a-repository.md
