@@ -14,6 +14,7 @@ from attrs import Factory
 from clusterproof.checker.search.shared.breadth_first import StepName
 from clusterproof.data_classes import frozen
 from clusterproof.runtime.instances import Step
+from clusterproof.runtime.schema import differing_slots
 from clusterproof.runtime.slot_roles import Slot
 
 
@@ -40,7 +41,7 @@ class Damage:
         """The damage after one more step. offered: the steps that are possible then."""
         struck = {slot: before for slot, before in self._struck.items() if taken.row[slot] == self.row[slot]}
         if taken.instance.fault:
-            changed = (slot for slot in changed_slots(self.row, taken.row) if slots[slot].role != "deadline")
+            changed = (slot for slot in differing_slots(self.row, taken.row) if slots[slot].role != "deadline")
             struck |= {slot: _Before(self.row[slot], self.possible) for slot in changed}
         waiting = self.repairs - {name_of(taken)}  # a second fault may have changed the field of the first one
         repairs = (each for each in offered if name_of(each) in waiting or _undoes(each, struck))
@@ -58,8 +59,3 @@ def _undoes(step: Step, struck: Mapping[int, _Before]) -> bool:
 def name_of(step: Step) -> StepName:
     """The name of a step, which is the same in every state."""
     return step.instance, step.label
-
-
-def changed_slots(before: str, after: str) -> list[int]:
-    """The slots in which two rows differ."""
-    return [slot for slot, (old, new) in enumerate(zip(before, after, strict=True)) if old != new]
