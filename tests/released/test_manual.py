@@ -16,6 +16,7 @@ from pathlib import Path
 import pytest
 from released.as_a_user import SCRIPTS, TIMEOUT, skip_without
 from released.stored import FOLDER, WITH_PROGRAMS, lines_of
+from support.harness.effort import all_if_full
 
 pytestmark = [pytest.mark.slow, pytest.mark.as_shipped]
 
@@ -24,6 +25,20 @@ PAGES = [
     for release in WITH_PROGRAMS
     for page in sorted((FOLDER / release / "manual").iterdir())
 ]
+ONLY_IF_FULL = {
+    "0.10.0/manual/examples-application",
+    "0.10.0/manual/examples-full-pool",
+    "0.10.0/manual/examples-hello-server",
+    "0.10.0/manual/examples-maintenance",
+    "0.10.0/manual/examples-overlap",
+    "0.10.0/manual/examples-rollout",
+    "0.10.0/manual/guides-check-an-operator",
+    "0.10.0/manual/guides-measure-downtime",
+    "0.10.0/manual/guides-model-your-controller",
+    "0.10.0/manual/guides-search-at-random",
+    "0.10.0/manual/guides-test-in-pytest",
+}
+"""The costly pages whose kinds of programs an ordinary run also meets on another page, or in another module."""
 FOUND_A_FLAW = re.compile(r"REFUTED|OUTAGE|PropertyFailed|Mismatch|AssertionError")
 """pytest also exits with 1 if a name or a parameter is gone."""
 UPGRADE_STEPS = {
@@ -35,7 +50,7 @@ UPGRADE_STEPS = {
 """The commands that the changelog tells users to change, with what they run instead."""
 
 
-@pytest.mark.parametrize("page", PAGES)
+@pytest.mark.parametrize("page", all_if_full(PAGES, always=(each for each in PAGES if each not in ONLY_IF_FULL)))
 def test_the_commands_of_a_page_keep_their_exit_codes(page, enter, tmp_path):
     """A reader follows the page from top to bottom, in an empty folder."""
     files, desk = Path(enter(page)), tmp_path / "desk"

@@ -10,6 +10,7 @@ import pytest
 from released.as_a_user import clusterproof, delete_lines, edit, skip_without
 from released.pytest_runs import ALL_PLUGINS, NO_PLUGIN, OUR_PLUGIN, outcomes_of
 from released.stored import RELEASES, stored
+from support.harness.effort import all_if_full, only_if_full
 
 pytestmark = [pytest.mark.slow, pytest.mark.as_shipped]
 
@@ -77,20 +78,34 @@ MENDS = {
         (edit, "manifests/budget.yaml", *ALLOWS_ONE),
         (edit, "manifests/gate.yaml", "[CREATE, DELETE]", "[CREATE]"),
     ],
-    "0.10.0/placements": [
-        (edit, "placements/crash-and-drain/app.yaml", *ALLOWS_ONE),
-        (edit, "placements/crash-of-a-zone/app.yaml", "kubernetes.io/hostname", "topology.kubernetes.io/zone"),
-        (edit, "placements/crash-without-room/app.yaml", "cpu: '3'", "cpu: '2'"),
-        (edit, "placements/drain-in-zones/app.yaml", *ALLOWS_ONE),
-        (edit, "placements/drain-of-a-set/app.yaml", "minAvailable: 2", "maxUnavailable: 1"),
-        (edit, "placements/loss-among-clerks/app.yaml", "app: clerk}}}", "app: guard}}}"),
-        (edit, "placements/loss-and-drain/app.yaml", *THIRD_REPLICA),
-        (edit, "placements/loss-of-a-set/app.yaml", *THIRD_REPLICA),
-        (edit, "placements/rollout-among-clerks/app.yaml", *OLD_POD_FIRST),
-        (edit, "placements/rollout-by-the-user/app.yaml", *OLD_POD_FIRST),
+    "0.10.0/placements/crash-and-drain": [(edit, "placements/crash-and-drain/app.yaml", *ALLOWS_ONE)],
+    "0.10.0/placements/crash-of-a-zone": [
+        (edit, "placements/crash-of-a-zone/app.yaml", "kubernetes.io/hostname", "topology.kubernetes.io/zone")
     ],
+    "0.10.0/placements/crash-without-room": [(edit, "placements/crash-without-room/app.yaml", "cpu: '3'", "cpu: '2'")],
+    "0.10.0/placements/drain-in-zones": [(edit, "placements/drain-in-zones/app.yaml", *ALLOWS_ONE)],
+    "0.10.0/placements/drain-of-a-set": [
+        (edit, "placements/drain-of-a-set/app.yaml", "minAvailable: 2", "maxUnavailable: 1")
+    ],
+    "0.10.0/placements/loss-among-clerks": [
+        (edit, "placements/loss-among-clerks/app.yaml", "app: clerk}}}", "app: guard}}}")
+    ],
+    "0.10.0/placements/loss-and-drain": [(edit, "placements/loss-and-drain/app.yaml", *THIRD_REPLICA)],
+    "0.10.0/placements/loss-of-a-set": [(edit, "placements/loss-of-a-set/app.yaml", *THIRD_REPLICA)],
+    "0.10.0/placements/rollout-among-clerks": [(edit, "placements/rollout-among-clerks/app.yaml", *OLD_POD_FIRST)],
+    "0.10.0/placements/rollout-by-the-user": [(edit, "placements/rollout-by-the-user/app.yaml", *OLD_POD_FIRST)],
 }
 """The edits that mend a test, or those of a folder that have no entry of their own."""
+ALWAYS_MENDED = (
+    "0.2.0.dev1/pinned/test_replicas_converge_deployment_picky.py",
+    "0.2.0/pinned/test_paid_once.py",
+    "0.5.0/tests/pinned/test_environment.py",
+    "0.5.0/tests/pinned/test_chart.py",
+    "0.7.0/tests/pinned",
+    "0.10.0/tests/pinned",
+    "0.10.0/placements/drain-in-zones",
+)
+"""A mended test searches to the end, so an ordinary run takes only some for each kind of input."""
 
 
 def pinned_in(name):
@@ -122,7 +137,7 @@ def test_the_pinned_tests_fail_on_their_flaws(release, enter):
     assert len(outcomes) == NUMBERS[release] - left_out
 
 
-@pytest.mark.parametrize("name", MENDS)
+@pytest.mark.parametrize("name", all_if_full(MENDS, always=ALWAYS_MENDED))
 def test_the_pinned_tests_pass_once_mended(name, enter):
     """They read the manifests and the programs as they are now."""
     if not can_run(name):
@@ -144,8 +159,8 @@ def test_the_pinned_tests_pass_once_mended(name, enter):
         ("0.1.0", "traces/*.json"),
         ("0.6.0", "traces/dump/trace.json"),
         ("0.7.0", "traces/scenario/trace.json"),
-        ("0.9.0", "traces/both/trace.json"),
-        ("0.10.0", "placements/*/trace.json"),
+        ("0.10.0", "placements/drain-*/trace.json"),
+        *only_if_full(("0.9.0", "traces/both/trace.json"), ("0.10.0", "placements/[!d]*/trace.json")),
     ],
 )
 def test_a_stored_trace_can_be_pinned_again(release, traces, enter):
