@@ -20,7 +20,7 @@ jobs:
         with:
           init-shell: none
       - run: .ci/run
-  macos:  # This job has not run yet. No machine code is shipped for macOS, so numba compiles it here.
+  macos:  # macOS is untested, so no machine code is shipped for it, and numba compiles it here.
     runs-on: macos-latest
     timeout-minutes: 30
     steps:
