@@ -17,7 +17,7 @@ from observed.judge.events import Judge
 
 def _need_programs(*further: str) -> None:
     if missing := missing_programs(*further):
-        pytest.skip(f"needs {', '.join(missing)} on the PATH (conda-forge: kubernetes-server, kubernetes-client, etcd)")
+        pytest.skip(f"needs {', '.join(missing)} on the PATH")
 
 
 @pytest.fixture(scope="module")

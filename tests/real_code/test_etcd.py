@@ -25,7 +25,7 @@ import pytest
 from clusterproof import Component, SetOf, System, cover, require, state
 from clusterproof.conformance import Driver, Mismatch, conforms
 
-pytestmark = [pytest.mark.slow, pytest.mark.skipif(not shutil.which("etcd"), reason="etcd is not on the PATH")]
+pytestmark = [pytest.mark.slow, pytest.mark.skipif(not shutil.which("etcd"), reason="needs etcd on the PATH")]
 
 Client = NewType("Client", str)
 Revision = NewType("Revision", int)

@@ -79,8 +79,9 @@ def test_example(code, tmp_path, capsys, request):
     """The example of a code gives that code, with the message that the reference shows."""
     example = ENTRIES[code].example
     words = shlex.split(ENTRIES[code].command)[1:]
-    if ("files" in example or "--fetch" in words) and not all(map(shutil.which, ("helm", "kustomize"))):
-        pytest.skip("needs helm and kustomize")
+    for program in ("helm", "kustomize"):
+        if ("files" in example or "--fetch" in words) and not shutil.which(program):
+            pytest.skip(f"needs {program} on the PATH")
     if not ({"--event", "--node"} & {*words} or example.get("needs_all_events")):
         words += ["--event", "change" if "before" in example else "container-crash"]
 

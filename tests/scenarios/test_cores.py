@@ -86,5 +86,5 @@ def test_every_output_is_the_same(words: list[str], tmp_path: Path) -> None:
 @pytest.mark.parametrize("text", ["0", "-1", "two", "1.5"])
 def test_a_number_that_is_none(text: str, capsys: pytest.CaptureFixture[str]) -> None:
     """`--cores` takes whole numbers from 1; anything else is refused in one line."""
-    assert [main([command, f"--cores={text}"]) for command in ("check", "drill")] == [2, 2]
+    assert [main([command, "hello-server", f"--cores={text}"]) for command in ("check", "drill")] == [2, 2]
     assert capsys.readouterr().err.count(f"--cores {text}: {text!r} is not a number of cores; write 2") == 2

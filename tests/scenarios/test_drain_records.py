@@ -407,5 +407,5 @@ def test_a_workload_that_cannot_be_read_is_an_error(tmp_path: Path, capsys: pyte
 )
 def test_wrong_options_are_refused(capsys: pytest.CaptureFixture[str], words: list[str], message: str) -> None:
     """The message says what is missing."""
-    assert main(["drill", *words]) == 2
+    assert main(["drill", "hello-server", *words]) == 2
     assert message in capsys.readouterr().err

@@ -223,7 +223,7 @@ def errors(ran):
 def test_an_error_names_its_guess(row):
     """What the guess names ends the error, and the guessed fact, once stated, leaves an error without a guess."""
     if row.files is CHART and not shutil.which("helm"):
-        pytest.skip("needs helm")
+        pytest.skip("needs helm on the PATH")
     event = f"--event={row.event}"
 
     found = proved(row.files, event)

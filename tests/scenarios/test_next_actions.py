@@ -84,7 +84,7 @@ def test_a_written_rolling_update_needs_one_diff() -> None:
     assert ("+ type: Recreate" in said, FIRST_STEP in said) == (True, False)
 
 
-@pytest.mark.skipif(not shutil.which("helm"), reason="needs helm")
+@pytest.mark.skipif(not shutil.which("helm"), reason="needs helm on the PATH")
 def test_the_two_steps_as_values_of_a_chart() -> None:
     """If the chart copies a value into the strategy, both steps edit that value."""
     web = yaml.safe_dump(workload(pod=mounts("data"), strategy="VALUE"))
@@ -101,7 +101,7 @@ def test_the_two_steps_as_values_of_a_chart() -> None:
     assert f"| update: - {NO_SURGE} + type: Recreate" in second
 
 
-@pytest.mark.skipif(not shutil.which("helm"), reason="needs helm")
+@pytest.mark.skipif(not shutil.which("helm"), reason="needs helm on the PATH")
 def test_a_value_for_the_type_of_the_strategy_comes_first() -> None:
     """The value mends the chart, and only a release that runs needs the template."""
     web = yaml.safe_dump(workload(pod=mounts("data"), strategy={"type": "VALUE"}))

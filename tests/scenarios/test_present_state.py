@@ -402,7 +402,7 @@ def test_a_zone_is_drained_and_lost(tmp_path: Path) -> None:
 )
 def test_wrong_options_get_one_line(capsys: pytest.CaptureFixture[str], words: list[str], message: str) -> None:
     """The line names the mistake."""
-    assert main(["drill", *words]) == 2
+    assert main(["drill", "hello-server", *words]) == 2
     assert message in capsys.readouterr().err
 
 

@@ -187,7 +187,7 @@ def graphs() -> dict[str, Any]:
 def by_graphviz(source: str) -> str:
     """Return the SVG that Graphviz makes. Its PNG has the same places."""
     if not renderers():
-        pytest.skip("there is no Graphviz here")
+        pytest.skip("needs dot on the PATH")
     done = subprocess.run([renderers()[0], "-Tsvg"], input=source, capture_output=True, encoding="utf-8", check=True)
     return done.stdout[done.stdout.index("<svg") :]
 

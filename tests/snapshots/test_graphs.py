@@ -32,7 +32,7 @@ def renderer(request, monkeypatch) -> Path:
     folders = [None, sysconfig.get_path("scripts")]
     found = next((path for folder in folders if (path := shutil.which(request.param, path=folder))), None)
     if found is None:
-        pytest.skip(f"needs {request.param}")
+        pytest.skip(f"needs {request.param} on the PATH")
     monkeypatch.setattr(picture, "renderers", lambda: [Path(found)])
     return Path(found)
 

@@ -67,7 +67,7 @@ def test_an_address_has_its_own_finding_where_its_service_answers() -> None:
 
 
 @pytest.mark.slow
-@pytest.mark.skipif(not shutil.which("kustomize"), reason="no kustomize")
+@pytest.mark.skipif(not shutil.which("kustomize"), reason="needs kustomize on the PATH")
 def test_the_label_for_gates_is_written_as_a_patch() -> None:
     """The component has the label, and the name of the Namespace keeps what looks like a prefix."""
     files = {"k8s/kustomization.yaml": "{resources: [all.yaml], namePrefix: de}"}

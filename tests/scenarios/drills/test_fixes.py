@@ -41,7 +41,9 @@ from support.kubernetes.drills import Drill, drill, workers
 from support.kubernetes.fix_cases import HELPED, HOST_PATH, NOT_HELPED, REDIS, TOLERANT, web
 
 SMALL = f"{workers(3)} --set node_cpu=2"
-needs_kustomize = pytest.mark.skipif(not (shutil.which("kustomize") or shutil.which("kubectl")), reason="no kustomize")
+needs_kustomize = pytest.mark.skipif(
+    not (shutil.which("kustomize") or shutil.which("kubectl")), reason="needs kustomize on the PATH"
+)
 
 
 @cache

@@ -36,7 +36,7 @@ PATIENCE_MS = 120_000
 def chromium() -> Iterator[Browser]:
     """Return one browser for a module. No longer, because asyncio.run fails while Playwright's event loop runs."""
     if CHROMIUM is None:
-        pytest.skip("there is no Chromium on the PATH")
+        pytest.skip("needs Chromium on the PATH")
     api = pytest.importorskip("playwright.sync_api", reason="playwright comes with the extra `dev`")
     api.expect.set_options(timeout=PATIENCE_MS)
     with api.sync_playwright() as playwright:

@@ -37,9 +37,14 @@ class SharedFolder:
         return Path("..", _SHARED.name, self.place).as_posix()
 
     @property
+    def reason(self) -> str:
+        """Why its tests are skipped."""
+        return f"needs {self.shown}"
+
+    @property
     def needed(self) -> pytest.MarkDecorator:
         """The mark that skips a test if the folder is missing."""
-        return pytest.mark.skipif(self.is_missing(), reason=f"needs {self.shown}")
+        return pytest.mark.skipif(self.is_missing(), reason=self.reason)
 
     def is_missing(self) -> bool:
         """Return whether the tests have nothing to read."""
@@ -61,10 +66,6 @@ def conformance_tables(config: pytest.Config) -> SharedFolder:
     return evolve(_TABLES, place=str(config.invocation_params.dir / chosen)) if chosen else _TABLES
 
 
-def report_missing_folders(reporter: pytest.TerminalReporter) -> None:
-    """Write a section with a line for each missing folder, or nothing if all are there."""
-    folders = (conformance_tables(reporter.config), CASES, CHARTS, MANIFESTS, PLANTED_FLAWS)
-    if missing := [each for each in folders if each.is_missing()]:
-        reporter.write_sep("=", "not tested, because these folders are missing or empty", yellow=True)
-        for each in missing:
-            reporter.write_line(f"{each.shown} would test {each.subject}.")
+def missing_folders(config: pytest.Config) -> list[SharedFolder]:
+    """Return the folders that are missing or empty."""
+    return [each for each in (conformance_tables(config), CASES, CHARTS, MANIFESTS, PLANTED_FLAWS) if each.is_missing()]

@@ -37,7 +37,7 @@ def test_a_shell_completes_commands_options_and_files(here: Path, command: Calla
     Path("manifests").mkdir()
     assert (ran.code, ran.err) == (0, "")
     if shutil.which(shell) is None:
-        pytest.skip(f"{shell} is not installed")
+        pytest.skip(f"needs {shell} on the PATH")
     done = subprocess.run([shell, "-c", TRIALS[shell]], capture_output=True, text=True, check=False, timeout=60)
 
     assert [word.rstrip("/") for word in done.stdout.split()] == ["drill", "--baseline", "manifests"], done.stderr

@@ -173,7 +173,7 @@ def test_names_stay_text_in_mermaid() -> None:
 def test_names_stay_text_in_graphviz() -> None:
     """Graphviz draws an odd name letter by letter, and a guess as a dashed line."""
     if not renderers():
-        pytest.skip("there is no Graphviz here")
+        pytest.skip("needs dot on the PATH")
     source = map_graph(made_of((ODD, "db", "may fail")), ODD).source
     drawn = subprocess.run([renderers()[0], "-Tsvg"], input=source, capture_output=True, encoding="utf-8", check=True)
 

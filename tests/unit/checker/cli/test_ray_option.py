@@ -4,8 +4,10 @@ from __future__ import annotations
 
 import pickle
 import time
+from pathlib import Path
 
 import pytest
+from support.kubernetes.builder import app
 
 from clusterproof.checker.cli import main, ray_option
 from clusterproof.checker.search.shared.parallel import _threads
@@ -24,8 +26,10 @@ from clusterproof.checker.search.shared.time_left import TimeLeft
         (["--ray=auto"], "pip install '.[ray]'"),
     ],
 )
+@pytest.mark.usefixtures("in_empty_folder")
 def test_refused(words, said, capsys, monkeypatch):
     """What cannot work is refused in one line that says what to do."""
+    Path("web.yaml").write_text(app())
     monkeypatch.setattr(ray_option, "find_spec", lambda _: None)
 
     assert main(["check", *words]) == 2

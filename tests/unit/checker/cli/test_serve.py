@@ -331,7 +331,7 @@ def test_wrong_arguments(here: Path, trace: str, command: Callable[..., Any]) ->
 
 
 @pytest.mark.slow
-@pytest.mark.skipif(KUBECTL is None, reason="kubectl is not installed")
+@pytest.mark.skipif(KUBECTL is None, reason="needs kubectl on the PATH")
 def test_the_real_kubectl(client: Client, tmp_path: Path) -> None:
     """The real kubectl can read every step, and prints the same tables and errors as `clusterproof kubectl`."""
     addresses = [client.server.cluster_address(step) for step in range(len(moments()))]

@@ -214,7 +214,7 @@ def test_manifests_with_hostile_names(options: str) -> None:
         assert_printable(text)
 
 
-@pytest.mark.skipif(not renderers(), reason="needs Graphviz or graphviz-pure")
+@pytest.mark.skipif(not renderers(), reason="needs dot on the PATH")
 def test_pictures_hold_no_script(tmp_path: Path) -> None:
     """Pictures from Graphviz contain no scripts, links or event handlers, even with hostile names."""
     pieces = [PieceId(piece) for piece in PIECES if "\ud800" not in piece]

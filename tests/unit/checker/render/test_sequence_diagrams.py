@@ -149,7 +149,7 @@ def test_trace_files_keep_the_messages() -> None:
         from_json(data)
 
 
-@pytest.mark.skipif(not renderers(), reason="needs Graphviz")
+@pytest.mark.skipif(not renderers(), reason="needs dot on the PATH")
 def test_names_stay_text() -> None:
     """Markup in the names of processes and in messages is drawn as text, by Graphviz and by Mermaid."""
     trace, odd = run("bag", "one take"), '<b>"x";\\N\nend'

@@ -27,7 +27,7 @@ def test_every_kind_of_fix_is_tried() -> None:
 
 
 @pytest.mark.slow
-@pytest.mark.skipif(not shutil.which("kustomize"), reason="needs kustomize")
+@pytest.mark.skipif(not shutil.which("kustomize"), reason="needs kustomize on the PATH")
 @pytest.mark.parametrize("name", HELPED)
 def test_kustomize_makes_what_was_tried(name: str, tmp_path: Path) -> None:
     """The real kustomize turns the manifests and the patches of a fix into the application that was drilled."""

@@ -208,6 +208,15 @@ def test_a_check_names_the_unmodelled_settings(tmp_path, capsys):
     """They may change what the real cluster does."""
     file = tmp_path / "kind.yaml"
     file.write_text("{kind: Cluster, apiVersion: kind.x-k8s.io/v1alpha4, networking: {ipFamily: ipv6}}")
-    main(["check", f"--cluster={file}", "--property=replicas-converge", "--fault=stop-control-plane=0", "-v"])
+    main(
+        [
+            "check",
+            "hello-server",
+            f"--cluster={file}",
+            "--property=replicas-converge",
+            "--fault=stop-control-plane=0",
+            "-v",
+        ]
+    )
 
     assert "Cluster networking is not modelled." in " ".join(capsys.readouterr().out.split())

@@ -61,7 +61,7 @@ def test_the_real_programs_read_the_same(tmp_path: Path, command: str, style: St
     """Every text stays the same text in kustomize, in kubectl, and in the values of a Helm chart."""
     words = command.split()
     if not shutil.which(words[0]):
-        pytest.skip(f"{words[0]} is not installed")
+        pytest.skip(f"needs {words[0]} on the PATH")
     (tmp_path / "templates").mkdir()
     files = dict.fromkeys(["thing.yaml", "values.yaml"], yaml_text(thing(), style)) | {
         "kustomization.yaml": "resources: [thing.yaml]",

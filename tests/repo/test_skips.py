@@ -1,4 +1,4 @@
-"""A run says which folders beside the checkout are missing, and no test reads such a folder unannounced."""
+"""A run names each missing program and folder once, and no test reads a folder beside the checkout unannounced."""
 
 from __future__ import annotations
 
@@ -14,6 +14,7 @@ import pytest
 from _pytest.terminal import TerminalReporter
 from support.harness import shared_folders
 from support.harness.checkout import Checkout
+from support.harness.skips import report_skips
 
 A_FILE_OF = {
     "conformance": "deployment.json",
@@ -32,6 +33,23 @@ INTO_SHARED = re.compile(
     re.VERBOSE,
 )
 
+SKIPPING = """
+import pytest
+from support.harness.shared_folders import CASES
+
+@pytest.mark.skipif(True, reason="needs helm on the PATH")
+@pytest.mark.parametrize("case", [1, 2])
+def test_marked(case): ...
+def test_skipping(): pytest.skip("needs helm on the PATH")
+def test_importing(): pytest.importorskip("no_such_extra")
+@pytest.mark.parametrize("what", ["this", "that"])
+def test_with_details(what): pytest.skip(f"not modelled: {what}")
+@CASES.needed
+def test_with_a_folder(): ...
+@pytest.mark.xfail(reason="disputed")
+def test_disputed(): assert False
+"""
+
 
 def named_in(output: str) -> list[str]:
     """Return the folders that a summary names."""
@@ -44,6 +62,18 @@ def put(file: Path, text: str = "") -> None:
     file.write_text(text)
 
 
+def run_in_a_copy(checkout: Checkout, folder: Path, tests: str, *words: str) -> str:
+    """Return the output of pytest in a checkout without neighbours, which has only these tests."""
+    root = folder / "clone"
+    shutil.copytree(checkout.root / "tests/support/harness", root / "tests/support/harness")
+    for name in ("pyproject.toml", "tests/conftest.py", "tests/costly.txt"):
+        shutil.copy(checkout.root / name, root / name)
+    for name in ("tests/test_own.py", "test_example.py"):
+        put(root / name, tests)
+    plain = {name: value for name, value in os.environ.items() if not name.startswith("PYTEST")}
+    return subprocess.check_output([sys.executable, "-m", "pytest", *words], cwd=root, env=plain, text=True)
+
+
 @pytest.fixture
 def summary(pytestconfig: pytest.Config, monkeypatch: pytest.MonkeyPatch, tmp_path: Path):
     """Return a function that gives the section for a checkout in the temporary folder."""
@@ -53,7 +83,7 @@ def summary(pytestconfig: pytest.Config, monkeypatch: pytest.MonkeyPatch, tmp_pa
         output = StringIO()
         with monkeypatch.context() as patch:
             patch.setattr(pytestconfig.option, "conformance_dir", conformance_dir)
-            shared_folders.report_missing_folders(TerminalReporter(pytestconfig, output))
+            report_skips(TerminalReporter(pytestconfig, output))
         return output.getvalue()
 
     return written
@@ -88,18 +118,24 @@ def test_a_chosen_folder_replaces_that_of_the_tables(summary, tmp_path: Path) ->
 )
 def test_a_lone_checkout_names_them_above_the_closing_line(checkout: Checkout, tmp_path: Path, words, named) -> None:
     """A run of the suite names each folder once, and a run of a user's file in the checkout names none."""
-    root = tmp_path / "clone"
-    shutil.copytree(checkout.root / "tests/support/harness", root / "tests/support/harness")
-    for name in ("pyproject.toml", "tests/conftest.py", "tests/costly.txt"):
-        shutil.copy(checkout.root / name, root / name)
-    for name in ("tests/test_own.py", "test_example.py"):
-        put(root / name, "def test_it():\n    pass\n")
-    plain = {name: value for name, value in os.environ.items() if not name.startswith("PYTEST")}
-
-    output = subprocess.check_output([sys.executable, "-m", "pytest", *words], cwd=root, env=plain, text=True)
+    output = run_in_a_copy(checkout, tmp_path, "def test_it():\n    pass\n", *words)
 
     assert named_in(output) == named
     assert "1 passed" in output.splitlines()[-1]
+
+
+@pytest.mark.slow
+def test_each_reason_to_skip_has_one_line(checkout: Checkout, tmp_path: Path) -> None:
+    """The line counts the tests of all places and processes, and no other line repeats the reason."""
+    output = run_in_a_copy(checkout, tmp_path, SKIPPING, "-n", "2")
+
+    assert re.findall(r"(?m)^\d+ tests? skipped: .*", output) == [
+        "1 test skipped: could not import 'no_such_extra'",
+        "3 tests skipped: needs helm on the PATH",
+        "2 tests skipped: not modelled",
+    ]
+    assert re.search(r"(?m)^\.\./shared/cases would test .* \(1 test skipped\)\.$", output)
+    assert [output.count(each) for each in ("helm", "../shared/cases", "disputed")] == [1, 1, 0]
 
 
 def test_only_one_module_builds_paths_beside_the_checkout(checkout: Checkout) -> None:
