@@ -10,7 +10,7 @@ from functools import cache
 
 import attrs
 import pytest
-from support.harness.effort import seeds
+from support.harness.effort import all_if_full, every_fourth, seeds
 from support.kubernetes import variety
 from support.kubernetes.clusters import deployment, pod, small_system
 
@@ -81,7 +81,7 @@ def telling_apart(system):
     return found
 
 
-@pytest.mark.parametrize("name", variety.SYSTEMS)
+@pytest.mark.parametrize("name", all_if_full(variety.SYSTEMS, always=every_fourth(variety.SYSTEMS)))
 def test_the_model_ignores_the_names_of_equal_ids(name, monkeypatch):
     """Every action and property gives the renamed result on the renamed state."""
     monkeypatch.setattr(variety, "small_system", larger)

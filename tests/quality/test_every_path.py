@@ -3,11 +3,13 @@
 from __future__ import annotations
 
 import io
+from itertools import cycle
 
 import attrs
 import pytest
 from planted import DEFECTS, two_events
 from planted.requests import arguments_for
+from support.harness.effort import all_if_full
 
 from clusterproof import Bounds
 from clusterproof.checker.answering.checking import check_subject
@@ -65,15 +67,18 @@ def is_found(defect, path, folder):
     return any(one.traces for one in result.properties if one.name in names)
 
 
-CASES = [
-    pytest.param(defect, path, id=f"{defect.name}: {path}")
-    for defect in (*DEFECTS, *two_events.DEFECTS)
+ALL_DEFECTS = (*DEFECTS, *two_events.DEFECTS)
+CASES = {
+    f"{defect.name}: {path}": (defect, path)
+    for defect in ALL_DEFECTS
     for path in PATHS
     if not any(path in paths and defect.name in names for paths, names in EXCEPTIONS.values())
-]
+}
+IN_TURN = [name for defect, path in zip(ALL_DEFECTS, cycle(PATHS)) if (name := f"{defect.name}: {path}") in CASES]
+"""In every run, each defect gets one path. test_planted_defects.py checks all defects of the model in every run."""
 
 
-@pytest.mark.parametrize(("defect", "path"), CASES)
-def test_a_planted_bug_is_found(defect, path, tmp_path):
+@pytest.mark.parametrize("name", all_if_full(CASES, always=IN_TURN))
+def test_a_planted_bug_is_found(name, tmp_path):
     """If a run reports the property of a bug, and allows the faults that the bug needs, it finds the bug."""
-    assert is_found(defect, path, tmp_path)
+    assert is_found(*CASES[name], tmp_path)

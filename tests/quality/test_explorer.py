@@ -10,7 +10,7 @@ import attrs
 import pytest
 from planted import DEFECTS
 from planted.defect import Defect
-from support.harness.effort import seeds
+from support.harness.effort import only_if_full, seeds
 from support.systems.deep_bugs import charges_are_never_taken_back, journal, lock, nobody_pays_twice, noisy_lock
 from support.systems.deep_moments import feud, overflow, relay_race
 
@@ -72,7 +72,7 @@ def test_the_optimum_is_known(make: Make) -> None:
     assert [len(trace.steps) for trace in result.traces] == [SHORTEST[make]]
 
 
-@pytest.mark.parametrize("defect", DEFECTS, ids=lambda defect: defect.name)
+@pytest.mark.parametrize("defect", only_if_full(*DEFECTS) or DEFECTS[::4], ids=lambda defect: defect.name)
 def test_planted_defects_are_found(defect: Defect) -> None:
     """A violation caused by a defect in the Kubernetes model is found within 20 s, with any seed."""
     planted = defect.planted()

@@ -7,6 +7,7 @@ from __future__ import annotations
 from typing import Any, NewType
 
 import pytest
+from support.harness.effort import only_if_full
 
 from clusterproof import (
     Claims,
@@ -155,7 +156,9 @@ def says_leads_to(wrong):
 
 @pytest.mark.parametrize("trap", TRAPS)
 @pytest.mark.parametrize("says", [says_always, says_step, says_leads_to])
-@pytest.mark.parametrize("declared", [True, False], ids=["declared", "found"])
+@pytest.mark.parametrize(
+    "declared", [*only_if_full(pytest.param(True, id="declared")), pytest.param(False, id="found")]
+)
 def test_properties(trap, says, declared):
     """A property that treats guests differently in deep states is judged on states that are not merged."""
     judged = says(TRAPS[trap])

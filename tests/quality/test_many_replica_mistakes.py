@@ -5,6 +5,7 @@ from types import SimpleNamespace
 
 import attrs
 import pytest
+from support.harness.effort import all_if_full
 from support.kubernetes.in_one_go import compared, compared_cluster
 from support.kubernetes.recovery import proof_of, systems_of
 from support.kubernetes.small_clusters import SmallCluster, small
@@ -75,7 +76,10 @@ IN_CLUSTERS = {
 
 
 @pytest.mark.slow
-@pytest.mark.parametrize("name", IN_CLUSTERS)
+@pytest.mark.parametrize(
+    "name",
+    all_if_full(IN_CLUSTERS, always=["a spread does not miss a deleted pod", "the pods of a StatefulSet are equal"]),
+)
 def test_a_mistake_loses_a_rest_of_a_cluster(name: str, monkeypatch: pytest.MonkeyPatch) -> None:
     """The comparison passes on the input, and fails once the mistake is planted."""
     mistake, start, cluster = IN_CLUSTERS[name]

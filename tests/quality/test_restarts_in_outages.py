@@ -4,6 +4,7 @@ from __future__ import annotations
 
 import pytest
 from planted.two_events import restart_only_with_the_apiserver
+from support.harness.effort import only_if_full
 from support.kubernetes.clusters import WORKER, changed, deployment, job, small_system
 
 from clusterproof import Bounds, Component, Timer, require, weak
@@ -148,7 +149,7 @@ def test_the_flawed_kubelet_fails_and_the_mended_one_passes(tmp_path):
 
 
 @pytest.mark.parametrize("events", [(), "all"])
-@pytest.mark.parametrize("function", [retry_until_the_apiserver_answers, remove_and_start_anew])
+@pytest.mark.parametrize("function", [retry_until_the_apiserver_answers, *only_if_full(remove_and_start_anew)])
 def test_explore_finds_a_kubelet_that_waits(function, events):
     """Random walks and scenarios both leave out the return of the control plane."""
     with pytest.raises(PropertyFailed, match=f"REFUTED {SURVIVE}"):

@@ -2,6 +2,7 @@
 
 import attrs
 import pytest
+from support.harness.effort import all_if_full
 from support.kubernetes import builder
 from support.kubernetes.recovery import proof_of
 from support.kubernetes.second_faults import CRASH, KILL, LOST, OUTAGE, PARTITION, REBOOT
@@ -77,7 +78,12 @@ MISTAKES = {
 }
 
 
-@pytest.mark.parametrize("name", MISTAKES)
+@pytest.mark.parametrize(
+    "name",
+    all_if_full(
+        MISTAKES, always=["the last pod may be lost", "a container starts early", "all go first in the outage"]
+    ),
+)
 def test_a_planted_mistake_is_found(name, monkeypatch):
     """The comparison passes on the input, and fails once the mistake is planted."""
     mistake, cluster, start, kind = MISTAKES[name]
