@@ -15,7 +15,7 @@ from differential.capacity_comparison import (
 )
 from hypothesis import Phase, given, note, seed
 from hypothesis import strategies as st
-from support.harness.effort import fixed, for_drawn
+from support.harness.effort import fixed, for_drawn, only_if_full
 from support.kubernetes.builder import as_text
 from support.strategies.clusters.drawing import busy_dump
 from support.strategies.clusters.running import Running
@@ -62,8 +62,12 @@ def _all_that_move(counted):
     ("owner", "name", "defect", "mistake"),
     [
         pytest.param(losses, "has_room_beside", lambda *_: True, FALSE_FIT, id="one order is taken for all"),
-        pytest.param(moving.Removal, "is_replaced", lambda *_: True, FALSE_SUM, id="a lost StatefulSet moves"),
-        pytest.param(losses.CountedLoss, "surely_stranded", property(_all_that_move), NOT_STRANDED, id="all strand"),
+        *only_if_full(
+            pytest.param(moving.Removal, "is_replaced", lambda *_: True, FALSE_SUM, id="a lost StatefulSet moves"),
+            pytest.param(
+                losses.CountedLoss, "surely_stranded", property(_all_that_move), NOT_STRANDED, id="all strand"
+            ),
+        ),
     ],
 )
 def test_a_planted_defect_is_noticed(tmp_path, monkeypatch, owner, name, defect, mistake):

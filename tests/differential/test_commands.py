@@ -16,7 +16,7 @@ from typing import Any
 
 import pytest
 from support.harness.commands import Ran, run_command
-from support.harness.effort import seeds
+from support.harness.effort import all_if_full, only_if_full, seeds
 from support.kubernetes.builder import (
     NO_PROBE,
     QUEUE,
@@ -247,7 +247,23 @@ def agreeing_answers(objects: Objects, event: str) -> dict[str, Answer]:
     return answers
 
 
-@pytest.mark.parametrize("kind", FactKind, ids=lambda kind: kind.name)
+KINDS_OF_EVERY_RUN = [
+    FactKind.QUORUM,
+    FactKind.AUTOSCALER,
+    FactKind.UNDECLARED_PORT,
+    FactKind.HOOK,
+    FactKind.NEED_OF_PODS,
+    FactKind.UNASKED_ADMISSION,
+]
+"""They have each event and each answer."""
+
+
+def test_every_kind_of_fact_has_an_example() -> None:
+    """A new kind needs its example at once, although only a full run tries all examples."""
+    assert EXAMPLES.keys() == set(FactKind)
+
+
+@pytest.mark.parametrize("kind", all_if_full(FactKind, always=KINDS_OF_EVERY_RUN), ids=lambda kind: kind.name)
 def test_every_kind_of_fact_reaches_every_command(kind: FactKind) -> None:
     """Each kind has an example, on which the commands agree, and which limits or decides the check."""
     event, objects, expected = EXAMPLES[kind]
@@ -380,18 +396,25 @@ def test_only_a_declared_fact_that_matters_voids_a_proof(objects: Objects, expec
 @pytest.mark.parametrize(
     ("objects", "event"),
     [
-        ([workload(replicas=1, pod=mounts("data")), service(), disk(), default_class()], ROLLOUT),
-        ([web(), service(), scaled_object(minReplicaCount=1), budget(minAvailable=1)], DRAIN),
-        ([web(requests(cpu="100m")), service(), autoscaler(1, 2), budget(minAvailable=1)], DRAIN),
+        pytest.param(
+            [workload(replicas=1, pod=mounts("data")), service(), disk(), default_class()], ROLLOUT, id="a disk"
+        ),
+        *only_if_full(
+            pytest.param(
+                [web(), service(), scaled_object(minReplicaCount=1), budget(minAvailable=1)], DRAIN, id="a ScaledObject"
+            )
+        ),
+        pytest.param(
+            [web(requests(cpu="100m")), service(), autoscaler(1, 2), budget(minAvailable=1)], DRAIN, id="an HPA"
+        ),
     ],
-    ids=["a disk", "a ScaledObject", "an HPA"],
 )
 def test_no_command_says_yes_to_an_event_that_never_ends(objects: Objects, event: str) -> None:
     """Storage and scalers also decide whether a rollout or a drain ends."""
     assert agreeing_answers(objects, event)["drill"] is Answer.STUCK
 
 
-@pytest.mark.parametrize("event", [DRAIN, LOSS])
+@pytest.mark.parametrize("event", [*only_if_full(DRAIN), LOSS])
 def test_the_drill_confirms_an_outage_in_an_unusual_placement(event):
     """Two replicas that may share a node go down in the check, and in a drill from that placement."""
     answers = agreeing_answers([workload(replicas=2), service()], event)

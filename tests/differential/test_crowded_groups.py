@@ -8,7 +8,7 @@ from typing import Any
 
 import attrs
 import pytest
-from support.harness.effort import seeds
+from support.harness.effort import all_if_full, seeds
 from support.kubernetes.group_manifests import AWAY_FROM, service, workload
 
 from clusterproof.checker.answering.checking import check_subject
@@ -79,7 +79,7 @@ def random_crowded_subject(folder: Path, chance: random.Random) -> Subject:
             return subject
 
 
-@pytest.mark.parametrize("seed", seeds(3))
+@pytest.mark.parametrize("seed", all_if_full(seeds(3), always=[0]))
 def test_random_tight_clusters(seed, tmp_path):
     """Every verdict that the whole search reaches is that of the groups."""
     subject = random_crowded_subject(tmp_path, random.Random(seed))

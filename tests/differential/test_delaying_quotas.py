@@ -16,7 +16,7 @@ from differential.quota_comparison import (
     drawn_input,
 )
 from support.harness.commands import run_command, run_on
-from support.harness.effort import minimum, seeds
+from support.harness.effort import all_if_full, minimum, only_if_full, seeds
 from support.kubernetes import builder
 from support.kubernetes.builder import HOSTNAME, app, as_text, budget, node, quota, requests, webhook, workload
 from support.kubernetes.small_clusters import small
@@ -80,7 +80,7 @@ def has_quota(system: System) -> bool:
 
 
 @pytest.mark.usefixtures("blind")
-@pytest.mark.parametrize("aim", [ROOMY_QUOTA, TIGHT_QUOTA, PRIORITIES, FULL_NODES])
+@pytest.mark.parametrize("aim", [*only_if_full(ROOMY_QUOTA), TIGHT_QUOTA, *only_if_full(PRIORITIES), FULL_NODES])
 def test_drawn_workloads_get_the_cells_of_the_joined_search(aim):
     """The parts have the cells, the rests and the ends of the joined search, and many inputs are fully compared."""
     counts, different = Counter(), []
@@ -106,7 +106,7 @@ def test_drawn_workloads_get_the_cells_of_the_joined_search(aim):
 @pytest.mark.usefixtures("blind")
 @pytest.mark.parametrize(
     ("event", "pods", "aim"),
-    [("upgrade", 3, ROOMY_QUOTA), ("upgrade", 2, TIGHT_QUOTA), ("worker-lost", 2, TIGHT_QUOTA)],
+    [*only_if_full(("upgrade", 3, ROOMY_QUOTA), ("upgrade", 2, TIGHT_QUOTA)), ("worker-lost", 2, TIGHT_QUOTA)],
 )
 def test_only_the_delays_give_a_workload_all_its_resting_states(event, pods, aim, monkeypatch):
     """A workload rests and ends under the quota only as it does in its own search, unless that lacks the delays."""
@@ -186,7 +186,9 @@ KEPT = {
 
 
 @pytest.mark.usefixtures("blind")
-@pytest.mark.parametrize("name", KEPT)
+@pytest.mark.parametrize(
+    "name", all_if_full(KEPT, always=["guarded deletions", "a stranded pod", "preemption", "a second quota"])
+)
 def test_a_group_keeps_its_quota_without_a_premise(name, searched, monkeypatch):
     """Every search has the quota, until a mistake is planted in the condition."""
     options, objects, condition, wrong = KEPT[name]

@@ -7,6 +7,7 @@ from pathlib import Path
 
 import pytest
 from support.harness.commands import run_command
+from support.harness.effort import all_if_full
 from support.kubernetes.builder import as_text, bare_pod, budget, ingress, service, thing, with_metadata, workload
 from support.kubernetes.tight_clusters import running, workers
 
@@ -83,9 +84,13 @@ def function_passes(command, event):
     return True
 
 
-@pytest.mark.parametrize(("command", "event", "objects", "reason"), QUESTIONS.values(), ids=QUESTIONS)
-def test_every_door_gives_the_same_answer(command, event, objects, reason):
+IN_EVERY_RUN = ["accepted", "bare pod", "down now", "no outage", "outage", "random and blocked"]
+
+
+@pytest.mark.parametrize("question", all_if_full(QUESTIONS, always=IN_EVERY_RUN))
+def test_every_door_gives_the_same_answer(question):
     """Each way to ask passes exactly if the conclusion does."""
+    command, event, objects, reason = QUESTIONS[question]
     asked = f"drill: {{events: [{event}]}}" if command == "drill" else f"events: [{event}]"
     Path("app.yaml").write_text(as_text(*objects), encoding="utf-8")
     Path("a.clusterproof.yaml").write_text(f"manifests: [app.yaml]\n{asked}\n", encoding="utf-8")

@@ -7,6 +7,7 @@ from typing import Any
 
 import pytest
 from support.harness.commands import Ran, run_command
+from support.harness.effort import only_if_full
 from support.kubernetes.group_manifests import AWAY_FROM, service, workload
 
 from clusterproof.checker.running.groups import separate_groups
@@ -40,22 +41,15 @@ def verdicts(data: dict[str, Any]) -> dict[tuple[str, str], Any]:
 @pytest.mark.parametrize(
     ("documents", "words"),
     [
-        (TWO, ["-f", "k8s.yaml", "--fault=crash-container=1"]),
-        (FULL_NODES, ["-f", "k8s.yaml", "--fault=crash-container=1"]),
-        (TWO, ["-f", "k8s.yaml", *NO_FAULTS, "--fault", "crash-node=1"]),
-        (TWO, ["drained.yaml", *NO_FAULTS, "--timing", "untimed"]),
-        (TWO, ["drained.yaml", *NO_FAULTS]),
-        (BOTH, ["-f", "k8s.yaml", "--fault=crash-container=1"]),
-        (ONE_CANNOT, ["-f", "k8s.yaml", *NO_FAULTS, "--fault", "crash-node=1"]),
-    ],
-    ids=[
-        "as shipped",
-        "full nodes",
-        "a node crashes",
-        "drained, untimed",
-        "drained",
-        "a Service over both",
-        "one refuted",
+        *only_if_full(pytest.param(TWO, ["-f", "k8s.yaml", "--fault=crash-container=1"], id="as shipped")),
+        pytest.param(FULL_NODES, ["-f", "k8s.yaml", "--fault=crash-container=1"], id="full nodes"),
+        *only_if_full(
+            pytest.param(TWO, ["-f", "k8s.yaml", *NO_FAULTS, "--fault", "crash-node=1"], id="a node crashes"),
+            pytest.param(TWO, ["drained.yaml", *NO_FAULTS, "--timing", "untimed"], id="drained, untimed"),
+        ),
+        pytest.param(TWO, ["drained.yaml", *NO_FAULTS], id="drained"),
+        *only_if_full(pytest.param(BOTH, ["-f", "k8s.yaml", "--fault=crash-container=1"], id="a Service over both")),
+        pytest.param(ONE_CANNOT, ["-f", "k8s.yaml", *NO_FAULTS, "--fault", "crash-node=1"], id="one refuted"),
     ],
 )
 def test_apart_and_together(documents, words, tmp_path, monkeypatch):

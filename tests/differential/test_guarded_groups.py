@@ -5,7 +5,7 @@ from __future__ import annotations
 import attrs
 import pytest
 from support.harness.commands import run_on
-from support.harness.effort import is_thorough
+from support.harness.effort import all_if_full, is_thorough
 from support.kubernetes.builder import HOSTNAME, apart, app, budget, quota, webhook, with_metadata, workload
 
 from clusterproof.checker.k8s.recovery.caveats import guarantees
@@ -93,7 +93,23 @@ def ways(monkeypatch):
     return found
 
 
-@pytest.mark.parametrize("name", INPUTS)
+@pytest.mark.parametrize(
+    "name",
+    all_if_full(
+        INPUTS,
+        always=[
+            "one pod is lost",
+            "two pods apart",
+            "needs the uncordon",
+            "gets the uncordon",
+            "lost deletions",
+            "taints",
+            "guards itself",
+            "may wait",
+            "circle",
+        ],
+    ),
+)
 @pytest.mark.usefixtures("without_scenarios")
 def test_the_joined_search_agrees(cells, ways, monkeypatch, name):
     """The client is searched in the cheapest sound way, and each cell that the joined search decides is the same."""

@@ -6,7 +6,7 @@ from unittest import mock
 
 import attrs
 import pytest
-from support.harness.effort import seeds
+from support.harness.effort import all_if_full, seeds
 from support.kubernetes.clusters import WORKER, WORKER2, deployment, disruption_budget, service
 from support.kubernetes.terminating_pods import (
     DRAIN,
@@ -35,7 +35,7 @@ AT_ONCE = rolling(0, 1)
 UP_AND_DOWN = {"workers": 1, "scales": (1, 2), "actions": {"scale": 2}}
 
 
-@pytest.mark.parametrize("seed", seeds(3))
+@pytest.mark.parametrize("seed", all_if_full(seeds(3), always=[0]))
 def test_random_clusters(seed):
     """Where the conditions hold, time passes and runs end in the same states, and properties get the same verdicts."""
     system = cluster_of_seed(seed)

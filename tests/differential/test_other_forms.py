@@ -12,7 +12,7 @@ from differential.forms import FORMS, Failing, on_k3s_servers
 from differential.intended import INTENDED, OtherForm
 from support.harness import shared_folders
 from support.harness.commands import Ran, run_on
-from support.harness.effort import all_if_full, every_fourth, seeds
+from support.harness.effort import all_if_full, seeds
 from support.kubernetes.drills import without_fixes
 from support.kubernetes.tight_clusters import Asked
 from support.strategies.clusters.drawing import crossed_from
@@ -70,7 +70,7 @@ def drawn_dumps(seed: int) -> Iterator[Asked]:
             yield asked
 
 
-@pytest.mark.parametrize("seed", all_if_full(seeds(48), always=range(4)))
+@pytest.mark.parametrize("seed", all_if_full(seeds(48), always=range(2)))
 def test_a_drawn_dump_fails_in_each_form(seed):
     """The relation holds for a cluster with any features, in any state."""
     failing = next(Failing(each, ran) for each in drawn_dumps(seed) if has_failed(ran := checked(each)))
@@ -88,7 +88,7 @@ def test_the_drill_also_fails_on_servers(seed):
 
 
 @shared_folders.CASES.needed
-@pytest.mark.parametrize("name", all_if_full(CASES, always=every_fourth(CASES)) or ["none"])
+@pytest.mark.parametrize("name", all_if_full(CASES, always=sorted(CASES)[::12]) or ["none"])
 def test_a_dump_among_the_cases_fails_in_each_form(name):
     """The relation holds for the event that a case was written for."""
     asked = question_of(CASES[name])

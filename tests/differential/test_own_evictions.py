@@ -5,7 +5,7 @@ from __future__ import annotations
 from typing import Any
 
 import pytest
-from support.harness.effort import only_if_thorough
+from support.harness.effort import only_if_full, only_if_thorough
 from support.kubernetes.builder import bare_pod, budget, workload
 
 from clusterproof import Bounds, Claims, always, claim, eventually_always, label, process, require, weak
@@ -127,9 +127,9 @@ def verdicts(asked: dict[str, Any], out: Any) -> list[bool]:
     ("controller", "surroundings"),
     [
         (forcing, "outage"),
-        (two_budgets, "event of an outage"),
+        *only_if_full((two_budgets, "event of an outage")),
         (unready_pod, "crash"),
-        (counting, "drain"),
+        *only_if_full((counting, "drain")),
         (counting, "event of a drain"),
         *only_if_thorough(
             (forcing, "quiet"),

@@ -5,6 +5,7 @@ from __future__ import annotations
 from typing import Any
 
 import pytest
+from support.harness.effort import only_if_full
 from support.kubernetes.builder import apart, bare_pod, default_class, disk, mounts, requests, workload
 
 from clusterproof import Claims, Component, SpecError, always, choose, claim, require, weak
@@ -91,9 +92,9 @@ def is_proved(system: Any, out: Any, **options: Any) -> bool:
 @pytest.mark.parametrize(
     ("controller", "event", "faults"),
     [
-        (by_labels, "container-crash", {}),
+        *only_if_full((by_labels, "container-crash", {})),
         (by_readiness, "worker-lost", {"crash-node": 1}),
-        (by_fit, "container-crash", {}),
+        *only_if_full((by_fit, "container-crash", {})),
     ],
 )
 def test_reductions_hide_no_flaw(controller, event, faults, has_events, is_mended, tmp_path):

@@ -14,7 +14,7 @@ from differential.excused_clusters import EXCUSED, OTHER_FORMS
 from differential.intended import INTENDED, Results
 from repo.test_diagnostics_reference import ENTRIES, objects_of
 from support.harness.commands import run_command
-from support.harness.effort import all_if_full, every_fourth
+from support.harness.effort import all_if_full
 from support.kubernetes.drills import drill_cells
 
 from clusterproof.checker.k8s.drill.reference.entries import is_dump
@@ -63,7 +63,7 @@ def both_results(text: str, folder: Path) -> Iterator[Results]:
     return (Results(drill, check, event) for event in events)
 
 
-@pytest.mark.parametrize("code", all_if_full(MANIFESTS, always=[*every_fourth(MANIFESTS), *DIFFERING]))
+@pytest.mark.parametrize("code", all_if_full(MANIFESTS, always=[*sorted(MANIFESTS)[::12], *DIFFERING[::3]]))
 def test_the_commands_agree(code: str, tmp_path: Path) -> None:
     """Both fail or both pass, with the same codes, and `check` reports the mistakes and warnings of the drill."""
     shown = set()

@@ -6,7 +6,7 @@ import pytest
 from differential import relations
 from differential.relations import Checker
 from hypothesis import Phase, note
-from support.harness.effort import for_drawn, minimum
+from support.harness.effort import all_if_full, for_drawn, minimum
 from support.kubernetes import builder
 from support.kubernetes.builder import HOSTNAME, apart, autoscaler, budget, quota, service, with_metadata, workload
 from support.strategies.clusters.drawing import manifests
@@ -46,7 +46,9 @@ def check(tmp_path_factory):
     return Checker(tmp_path_factory.mktemp("relations"))
 
 
-@pytest.mark.parametrize("name", TRIED)
+@pytest.mark.parametrize(
+    "name", all_if_full(TRIED, always=["in_simulations", "on_one_cluster-workers", "at_written_size", "renamed"])
+)
 def test_a_relation_holds_on_drawn_manifests(check, name):
     """No cluster breaks the relation, and enough of them meet its condition."""
     relation, clusters, examples, fewest = TRIED[name]
@@ -130,7 +132,7 @@ PLANTED = {
 """The mistake, a cluster whose workload `web` it wrongly passes, and the relations that notice that."""
 
 
-@pytest.mark.parametrize("name", PLANTED)
+@pytest.mark.parametrize("name", all_if_full(PLANTED, always=["size", "webhook", "key"]))
 @pytest.mark.usefixtures("without_scenarios")
 def test_a_planted_mistake_breaks_a_relation(check, tmp_path, monkeypatch, name):
     """The relations hold for the cluster, until the mistake gives one of its cells a wrong word."""

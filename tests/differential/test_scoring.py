@@ -6,6 +6,7 @@ from collections.abc import Iterator
 from typing import Any
 
 import pytest
+from support.harness.effort import only_if_full
 from support.kubernetes.clusters import WORKER, deployment, pod, small_system, stateful_set
 
 from clusterproof import System, evolve
@@ -43,13 +44,26 @@ def edges(system: System[Any], scope: Any) -> Iterator[Edge]:
 @pytest.mark.parametrize(
     ("documents", "options", "loses"),
     [
-        ((deployment(1, spec=AVOIDING), pod()), {"start": "apply"}, True),
-        ((deployment(1), pod(name="other")), {"faults": {"crash-node": 1}}, True),
-        ((stateful_set(2),), {"actions": {"delete-pod": 1}}, True),
-        ((pod(), pod(name="other"), VITAL), {"start": "apply", "pods": 1}, False),
-        ((deployment(1), pod(name="other")), {"drains": [WORKER], "actions": {"drain": 1, "uncordon": 1}}, True),
+        pytest.param((deployment(1, spec=AVOIDING), pod()), {"start": "apply"}, True, id="preferred anti-affinity"),
+        *only_if_full(
+            pytest.param((deployment(1), pod(name="other")), {"faults": {"crash-node": 1}}, True, id="a node crashes"),
+            pytest.param((stateful_set(2),), {"actions": {"delete-pod": 1}}, True, id="ordinals"),
+        ),
+        pytest.param(
+            (pod(), pod(name="other"), VITAL),
+            {"start": "apply", "pods": 1},
+            False,
+            id="preemption, with one place each",
+        ),
+        *only_if_full(
+            pytest.param(
+                (deployment(1), pod(name="other")),
+                {"drains": [WORKER], "actions": {"drain": 1, "uncordon": 1}},
+                True,
+                id="a drain",
+            )
+        ),
     ],
-    ids=["preferred anti-affinity", "a node crashes", "ordinals", "preemption, with one place each", "a drain"],
 )
 def test_a_run_by_scores_is_a_run(documents: tuple[str, ...], options: dict[str, Any], loses: bool) -> None:
     """Every step with scores is also possible without them; without scores there are more, if there is a choice."""

@@ -6,7 +6,7 @@ from collections.abc import Callable, Sequence
 
 import attrs
 import pytest
-from support.harness.effort import for_drawn, minimum
+from support.harness.effort import for_drawn, minimum, only_if_full
 from support.kubernetes import builder
 from support.kubernetes.small_clusters import SmallCluster, small, small_clusters
 
@@ -151,7 +151,13 @@ def test_drawn_clusters_get_the_same_results(monkeypatch: pytest.MonkeyPatch) ->
     assert counts["placements"] >= minimum(10)
 
 
-@pytest.mark.parametrize("cluster", [WEB, DISKS, GUARDED], ids=["a budget", "disks in zones", "a webhook"])
+@pytest.mark.parametrize(
+    "cluster",
+    [
+        pytest.param(WEB, id="a budget"),
+        *only_if_full(pytest.param(DISKS, id="disks in zones"), pytest.param(GUARDED, id="a webhook")),
+    ],
+)
 def test_aimed_clusters_get_the_same_results(cluster: SmallCluster, monkeypatch: pytest.MonkeyPatch) -> None:
     """The events of each group search for placements once."""
     counts, searches = Counter(), searches_of(cluster)

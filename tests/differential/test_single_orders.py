@@ -4,7 +4,7 @@ from __future__ import annotations
 
 import attrs
 import pytest
-from support.harness.effort import seeds
+from support.harness.effort import only_if_full, seeds
 from support.kubernetes.variety import SYSTEMS
 from support.strategies import phased_systems, reporting_systems
 
@@ -55,7 +55,9 @@ def test_random_systems(systems):
     assert some > every * 0.7
 
 
-@pytest.mark.parametrize("name", ["slow to listen", "crash twice", "node crashes", "drain with a budget"])
+@pytest.mark.parametrize(
+    "name", ["slow to listen", *only_if_full("crash twice", "node crashes"), "drain with a budget"]
+)
 def test_clusters(name):
     """What one order of a cluster refutes is refuted in all orders."""
     compiled = Compiled(SYSTEMS[name]())

@@ -7,7 +7,7 @@ from random import Random
 
 import attrs
 import pytest
-from support.harness.effort import seeds
+from support.harness.effort import all_if_full, seeds
 from support.strategies.clusters.drawing import crossed_from
 
 from clusterproof.properties import jobs, spared_pods
@@ -18,7 +18,7 @@ pytestmark = pytest.mark.slow
 LOSSES = [("worker-lost",), ("worker-lost",), ("rollout", "--fault=crash-node=1")]
 
 
-@pytest.mark.parametrize("seed", seeds(24))
+@pytest.mark.parametrize("seed", all_if_full(seeds(24), always=range(2)))
 def test_the_built_in_components_need_no_wider_excuse(seed, tmp_path, monkeypatch):
     """A drawn cluster has the same refuted workloads with the narrow excuses as with the wide ones."""
     chance = Random(seed)

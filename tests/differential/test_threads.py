@@ -14,7 +14,7 @@ from differential.random_searches import (
     differences,
 )
 from hypothesis import strategies as st
-from support.harness.effort import for_drawn, minimum
+from support.harness.effort import for_drawn, minimum, only_if_full
 from support.harness.threaded_searches import found, threads_for_everything
 from support.strategies.table_systems import properties_of, system_of, tables
 from support.systems.builtin import example
@@ -59,8 +59,11 @@ def test_symmetric_systems() -> None:
 
 @pytest.mark.parametrize(
     "system",
-    [mini_cluster.system(), philosophers.system(7), example("hello-server", ["replicas-converge"])],
-    ids=["mini cluster", "philosophers", "hello-server"],
+    [
+        pytest.param(mini_cluster.system(), id="mini cluster"),
+        pytest.param(philosophers.system(7), id="philosophers"),
+        *only_if_full(pytest.param(example("hello-server", ["replicas-converge"]), id="hello-server")),
+    ],
 )
 def test_models(system: System[Any]) -> None:
     """Larger models are searched equally by 1, 2 and 16 threads, which begin when a level is large enough."""

@@ -4,6 +4,7 @@ from __future__ import annotations
 
 import pytest
 from support.harness.commands import run_on
+from support.harness.effort import all_if_full, only_if_full
 from support.kubernetes.builder import (
     HOSTNAME,
     apart,
@@ -121,7 +122,29 @@ def cells(event: str, objects, *options: str, command: str = "check"):
     return {name.rpartition("/")[2]: word for (name, _), word in shown.items()}
 
 
-@pytest.mark.parametrize("name", INPUTS)
+@pytest.mark.parametrize(
+    "name",
+    all_if_full(
+        INPUTS,
+        always=[
+            "start",
+            "readiness",
+            "liveness",
+            "lost worker",
+            "may wait",
+            "lost for ever",
+            "own flaw",
+            "holds the drain",
+            "exits without the API",
+            "wrong port",
+            "headless",
+            "headless, mended",
+            "scaled to zero",
+            "limited server",
+            "circle",
+        ],
+    ),
+)
 @pytest.mark.usefixtures("without_scenarios")
 def test_a_client_is_plain_only_beside_a_proved_database(name):
     """A finding blames only its cause, and the client keeps its limit wherever the argument does not apply."""
@@ -130,7 +153,9 @@ def test_a_client_is_plain_only_beside_a_proved_database(name):
     assert cells(event, objects) == {"web": web, "db": db}
 
 
-@pytest.mark.parametrize("name", ["lost for ever", "may wait", "holds the drain", "limited server", "start"])
+@pytest.mark.parametrize(
+    "name", ["lost for ever", *only_if_full("may wait", "holds the drain", "limited server"), "start"]
+)
 @pytest.mark.usefixtures("without_scenarios")
 def test_a_selected_client_still_needs_its_database(name):
     """`--workload`, `--part` and `--accept` leave out or excuse the cells of the database, but not its guarantee."""
@@ -151,7 +176,7 @@ def test_a_change_of_the_database_searches_its_client_again(tmp_path):
     assert cells(event, INPUTS["lost for ever"][1], "--from", "old.yaml") == {"web": BUT, "db": REFUTED}
 
 
-@pytest.mark.parametrize("name", JOINED)
+@pytest.mark.parametrize("name", all_if_full(JOINED, always=["readiness", "gets the uncordon", "outage"]))
 def test_the_joined_search_agrees(monkeypatch, name):
     """With `dependencies=on`, the divided searches give the cells of one search that has both workloads."""
     event, objects, web, _ = INPUTS[name]

@@ -16,7 +16,7 @@ from observed.judge.folders import Folder
 from observed.judge.labels import STORED_WRITTEN, Cell, Label, passes_wrongly, without_namespace
 from observed.judge.written import WRITTEN
 from support.harness.commands import run_command
-from support.harness.effort import only_if_full
+from support.harness.effort import all_if_full, only_if_full
 from support.kubernetes.builder import Object
 
 pytestmark = pytest.mark.slow
@@ -62,7 +62,11 @@ def test_the_applications_are_those_that_were_played() -> None:
     assert digests == {name: each.digest for name, each in WRITTEN.items()}, again
 
 
-@pytest.mark.parametrize("name", [name for name in PLAYED if hanging(stored(name))])
+WITH_HANGING_CELLS = [name for name in PLAYED if hanging(stored(name))]
+IN_EVERY_RUN = ["kyverno-guards-itself", "istio-quota", "condition-of-kubelets", "scaler-below-budget", "job-stays"]
+
+
+@pytest.mark.parametrize("name", all_if_full(WITH_HANGING_CELLS, always=IN_EVERY_RUN))
 def test_no_stuck_cell_passes(name: str, tmp_path: Path) -> None:
     """A stuck cell is REFUTED, or has the caveat that its application names."""
     labels = hanging(stored(name))
