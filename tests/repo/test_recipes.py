@@ -66,7 +66,7 @@ RECIPES = {
 }
 
 
-@pytest.mark.parametrize("name", all_if_full(RECIPES, always=("proof in pytest", "pull request", "GitLab")))
+@pytest.mark.parametrize("name", all_if_full(RECIPES, always=("proof in pytest", "pull request")))
 def test_a_recipe_tells_the_flaw_from_its_fix(checkout: Checkout, tmp_path: Path, name: str) -> None:
     """The DaemonSet is new, so applying it works, and only an event shows that it can never be updated."""
     file, recipe = RECIPES[name]

@@ -7,6 +7,7 @@ from pathlib import Path
 import attrs
 import pytest
 from support.harness.commands import run_command, run_on
+from support.harness.effort import only_if_full
 from support.kubernetes import dumps
 from support.kubernetes.builder import (
     apart,
@@ -93,7 +94,9 @@ def test_only_a_disk_excuses_the_pod_of_an_operator(volume, code):
     assert run_on(LOST, *WEB, *pods, volume("a"), volume("b")).code == code
 
 
-@pytest.mark.parametrize("option", ["--fault=crash-container=1 --bound=states=50", "--set=scheduler=highest-score"])
+@pytest.mark.parametrize(
+    "option", [*only_if_full("--fault=crash-container=1 --bound=states=50"), "--set=scheduler=highest-score"]
+)
 def test_no_option_hides_a_shortage(option):
     """The count does not depend on how the rows are searched."""
     assert run_on(f"{LOST} {option}", *WEB, *operated("broker", 3000, "n1", "n2")).code == 1
@@ -172,7 +175,8 @@ def test_a_pod_that_the_manifest_removes_saves_no_webhook(replicas, policy, code
 
 
 @pytest.mark.parametrize(
-    ("guarded", "replicas", "code"), [({}, 1, 3), ({}, 2, 0), ({"app": "api"}, 0, 3), ({"app": "api"}, 1, 0)]
+    ("guarded", "replicas", "code"),
+    [({}, 1, 3), ({}, 2, 0), *only_if_full(({"app": "api"}, 0, 3), ({"app": "api"}, 1, 0))],
 )
 def test_a_pod_that_the_manifest_removes_saves_no_client(guarded, replicas, code):
     """A webhook stays away if it refuses its own pod or has none, also if only its client is selected."""

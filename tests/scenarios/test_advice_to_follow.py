@@ -8,6 +8,7 @@ from typing import Any
 
 import pytest
 from support.harness.commands import Ran, run_on
+from support.harness.effort import only_if_full
 from support.kubernetes import dumps
 from support.kubernetes.builder import (
     apart,
@@ -155,8 +156,16 @@ AGENT = workload("agent", kind="DaemonSet", labels={"app": "web"}, selector={"ag
             "2 healthy pods, and has 2",
             "instead of min",
         ),
-        ([workload(replicas=2), AGENT], {"maxUnavailable": 1}, {"minAvailable": 1}, "cannot count", "only minAvail"),
-        ([bare_pod()], {"maxUnavailable": 1}, {"minAvailable": 0}, "controllers, and finds none", "only minAvail"),
+        *only_if_full(
+            (
+                [workload(replicas=2), AGENT],
+                {"maxUnavailable": 1},
+                {"minAvailable": 1},
+                "cannot count",
+                "only minAvail",
+            ),
+            ([bare_pod()], {"maxUnavailable": 1}, {"minAvailable": 0}, "controllers, and finds none", "only minAvail"),
+        ),
     ],
 )
 def test_a_blocked_drain_has_its_real_reason(

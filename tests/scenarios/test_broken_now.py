@@ -4,6 +4,7 @@ from types import SimpleNamespace
 
 import pytest
 from support.harness.commands import run_command, run_on
+from support.harness.effort import all_if_full, only_if_full
 from support.kubernetes import builder, dumps
 from support.kubernetes.builder import with_metadata
 from support.kubernetes.checked_dumps import broken_now, checked, stored, verdicts_of
@@ -74,7 +75,9 @@ HEALTHY = {
 }
 
 
-@pytest.mark.parametrize("name", BROKEN)
+@pytest.mark.parametrize(
+    "name", all_if_full(BROKEN, always=["crashing", "pending", "never-created", "stuck-surge", "dead-node"])
+)
 def test_nothing_is_proved_that_the_dump_contradicts(tmp_path, name):
     """The workload is UNDETERMINED and its neighbour PROVED, and its code lets the run pass."""
     pods, code = BROKEN[name]
@@ -89,7 +92,7 @@ def test_nothing_is_proved_that_the_dump_contradicts(tmp_path, name):
 
 @pytest.mark.usefixtures("in_empty_folder")
 @pytest.mark.parametrize("events", [[CRASH], []])
-@pytest.mark.parametrize("name", ["crashing", "no-image", "dead-node"])
+@pytest.mark.parametrize("name", ["crashing", *only_if_full("no-image", "dead-node")])
 def test_explore_fails_for_it_as_check_does(name, events):
     """The same code lets the run pass, although all its verdicts are UNDETERMINED, and it names its seed."""
     pods, code = BROKEN[name]

@@ -8,6 +8,7 @@ from pathlib import Path
 
 import pytest
 from support.harness.commands import run_command
+from support.harness.effort import only_if_full
 from support.kubernetes.builder import as_text, service, webhook, with_metadata, workload
 
 from clusterproof import Bounds
@@ -137,7 +138,9 @@ def test_it_fails_each_function_for_tests(door):
     assert passes(door)
 
 
-@pytest.mark.parametrize("question", [f"faults: {FAULTS}", "overlaps: true", "drill: {events: [rollout]}"])
+@pytest.mark.parametrize(
+    "question", [*only_if_full(f"faults: {FAULTS}", "overlaps: true"), "drill: {events: [rollout]}"]
+)
 def test_it_fails_one_test_of_a_check_file(question, pytester):
     """The other tests of the file pass."""
     write(REFUSED)

@@ -11,6 +11,7 @@ import attrs
 import pytest
 from support.harness.checkout import Checkout, parse
 from support.harness.commands import run_on
+from support.harness.effort import all_if_full, only_if_full
 from support.kubernetes.builder import (
     Object,
     app,
@@ -144,7 +145,7 @@ def test_the_key_has_what_can_change_a_cell(name: str) -> None:
 
 
 @pytest.mark.slow
-@pytest.mark.parametrize("name", SAME)
+@pytest.mark.parametrize("name", all_if_full(SAME, always=["image", "value beside a port"]))
 def test_one_key_means_the_same_cells(name: str) -> None:
     """The whole check of both versions agrees where `--from` would search nothing."""
     old, new = (
@@ -219,7 +220,7 @@ def test_only_a_new_bad_object_fails() -> None:
 
 
 @pytest.mark.slow
-@pytest.mark.parametrize("what", ["drain-is-not-blocked", "drain", "eviction-refused"])
+@pytest.mark.parametrize("what", [*only_if_full("drain-is-not-blocked", "drain"), "eviction-refused"])
 @pytest.mark.parametrize(("year", "code"), [(2020, 1), (2999, 0)])
 def test_an_expired_acceptance_fails(what: str, year: int, code: int) -> None:
     """It does so whether or not the group has changed, and no other group is searched for it."""

@@ -8,6 +8,7 @@ from pathlib import Path
 import attrs
 import pytest
 from support.harness.commands import Ran, run_on
+from support.harness.effort import all_if_full
 from support.kubernetes.builder import app, as_text, budget, env, init, probe, said, webhook, workload
 
 from clusterproof.checker.cli import main
@@ -56,7 +57,7 @@ def table(ran: Ran) -> dict[tuple[str, str], str]:
     return {(name.partition("/")[2], event): word for (name, event), word in ran.shown.items()}
 
 
-@pytest.mark.parametrize("flaw", FLAWS)
+@pytest.mark.parametrize("flaw", all_if_full(FLAWS, always=["quorum", "init containers", "webhook", "lock"]))
 def test_a_finding_has_its_circle_and_a_proved_fix(flaw):
     """The screen and the picture say what closes the circle, the fix is proved, and the trace replays."""
     event, objects, words = FLAWS[flaw]

@@ -4,6 +4,7 @@ from pathlib import Path
 
 import pytest
 from support.harness.commands import run_command, run_on
+from support.harness.effort import only_if_full
 from support.kubernetes import builder, dumps
 from support.kubernetes.builder import thing
 from support.kubernetes.checked_dumps import broken_now, stored, verdicts_of
@@ -115,7 +116,7 @@ def unused(kind):
     return [thing("ConfigMap", f"old-{n}", data={"a": "b"}) for n in range(MAX_OBJECTS)]
 
 
-@pytest.mark.parametrize("kind", ["ConfigMap", "Service"])
+@pytest.mark.parametrize("kind", [*only_if_full("ConfigMap"), "Service"])
 @pytest.mark.parametrize("others", [[], [builder.workload("cart")]])
 def test_unused_objects_change_no_cell(kind, others):
     """This holds for one group and for several, and the trace of a failure replays."""

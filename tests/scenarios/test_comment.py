@@ -9,6 +9,7 @@ from pathlib import Path
 import pytest
 from attrs import evolve
 from support.harness.commands import run_command
+from support.harness.effort import only_if_full
 from support.kubernetes.builder import (
     Object,
     apart,
@@ -82,12 +83,22 @@ def commented(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> Commented:
     ("old", "new", "tag"),
     [
         (WEB, WEB | BLOCKING, "error[eviction-refused]"),
-        (WEB, {"k8s/web.yaml": as_text(app(service={"selector": {"app": "wbe"}}))}, "error[wrong-selector]"),
+        *only_if_full(
+            (WEB, {"k8s/web.yaml": as_text(app(service={"selector": {"app": "wbe"}}))}, "error[wrong-selector]")
+        ),
         ({"k8s/web.yaml": NEEDY, "k8s/settings.yaml": SETTINGS}, {"k8s/web.yaml": NEEDY}, "error[lost-name]"),
-        (WEB, WRONG_PORT, "error[never-answers]"),
-        (WEB, WEB | {"k8s/cart.yaml": as_text(app("cart", replicas=-2))}, "error[refused]"),
+        *only_if_full(
+            (WEB, WRONG_PORT, "error[never-answers]"),
+            (WEB, WEB | {"k8s/cart.yaml": as_text(app("cart", replicas=-2))}, "error[refused]"),
+        ),
         (WEB, {"k8s/web.yaml": as_text(app(pod=apart(key="kubernetes.io/os")))}, "error[unschedulable]"),
-        (WEB, {"k8s/web.yaml": as_text(app(pod=apart(key="kubernetes.io/os"), replicas=3))}, "error[missing-replicas]"),
+        *only_if_full(
+            (
+                WEB,
+                {"k8s/web.yaml": as_text(app(pod=apart(key="kubernetes.io/os"), replicas=3))},
+                "error[missing-replicas]",
+            )
+        ),
     ],
 )
 def test_a_flaw_of_both_commands_appears_once(commented: Commented, old: Files, new: Files, tag: str) -> None:
@@ -129,7 +140,7 @@ def test_other_flaws_stay(commented: Commented) -> None:
 
 
 @pytest.mark.parametrize(
-    ("folder", "says"), [("k8s", ["(in staging, production)"]), ("b", ["error", "(in production)"])]
+    ("folder", "says"), [*only_if_full(("k8s", ["(in staging, production)"])), ("b", ["error", "(in production)"])]
 )
 def test_environments_are_named(commented: Commented, folder: str, says: list[str]) -> None:
     """A flaw appears once with all its environments."""

@@ -4,6 +4,7 @@ import gc
 from contextlib import suppress
 
 import pytest
+from support.harness.effort import only_if_full
 from support.kubernetes.builder import apart, app
 
 from clusterproof import (
@@ -141,7 +142,7 @@ def test_a_failed_test_ends(no_time_after_failure, search):
 
 
 @pytest.mark.parametrize(
-    "question", ["events: [worker-lost]", "faults: {crash-node: 1}\nproperties: [replicas-converge]"]
+    "question", ["events: [worker-lost]", *only_if_full("faults: {crash-node: 1}\nproperties: [replicas-converge]")]
 )
 @pytest.mark.parametrize("accept", ["", "accept: [replicas-converge]"])
 def test_only_a_certain_failure_ends_other_groups(no_time_after_failure, tmp_path, question, accept):

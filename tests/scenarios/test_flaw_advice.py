@@ -8,6 +8,7 @@ from typing import Any
 
 import pytest
 from support.harness.commands import Ran, run_command
+from support.harness.effort import all_if_full
 from support.kubernetes.builder import (
     Object,
     apart,
@@ -79,7 +80,9 @@ def explanation(folder: Path, objects: list[Object | str], keys: Object, name: s
     return next(each["trace"]["#meta"]["why"] for each in found if each["name"] == name and each["trace"])
 
 
-@pytest.mark.parametrize("flaw", FLAWS)
+@pytest.mark.parametrize(
+    "flaw", all_if_full(FLAWS, always=["host port", "disk", "budget", "anti-affinity", "full quota"])
+)
 def test_the_first_change_cures_the_flaw(tmp_path: Path, flaw: str) -> None:
     """The advice names the field, and the property is PROVED with its patch."""
     objects, keys, name, field = FLAWS[flaw]

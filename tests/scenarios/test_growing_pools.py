@@ -4,6 +4,7 @@ from __future__ import annotations
 
 import pytest
 from support.harness.commands import Ran
+from support.harness.effort import all_if_full
 from support.kubernetes import dumps
 from support.kubernetes.builder import Object, apart, budget, node, thing
 from support.kubernetes.full_nodes import asking, cell_of, checked, nodes
@@ -34,7 +35,7 @@ def is_conditional(found: Ran) -> bool:
 
 
 @pytest.mark.parametrize("event", ["--event=worker-lost", "--event=rollout"])
-@pytest.mark.parametrize("name", SHORTAGES)
+@pytest.mark.parametrize("name", all_if_full(SHORTAGES, always=["neighbours"]))
 def test_a_pool_grows_up_to_its_maximum(name: str, event: str) -> None:
     """One further node ends each of these shortages."""
     assert is_conditional(checked([*SHORTAGES[name], limited(6)], pool(KARPENTER), event))

@@ -7,6 +7,7 @@ from typing import NamedTuple
 
 import pytest
 from support.harness.commands import run_command, run_on
+from support.harness.effort import all_if_full
 from support.kubernetes.builder import (
     apart,
     as_text,
@@ -219,9 +220,10 @@ def errors(ran):
     return {code for level, code in ran.diagnostics if level == "error"}
 
 
-@pytest.mark.parametrize("row", ROWS.values(), ids=ROWS)
-def test_an_error_names_its_guess(row):
+@pytest.mark.parametrize("guessed", all_if_full(ROWS, always=list(ROWS)[::3]))
+def test_an_error_names_its_guess(guessed):
     """What the guess names ends the error, and the guessed fact, once stated, leaves an error without a guess."""
+    row = ROWS[guessed]
     if row.files is CHART and not shutil.which("helm"):
         pytest.skip("needs helm on the PATH")
     event = f"--event={row.event}"

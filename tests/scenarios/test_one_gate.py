@@ -10,6 +10,7 @@ from xml.etree import ElementTree as ET
 import pytest
 from attrs import evolve
 from support.harness.commands import Ran, run_command, run_on
+from support.harness.effort import all_if_full, only_if_full
 from support.kubernetes.builder import (
     Object,
     apart,
@@ -86,7 +87,13 @@ def errors(ran: Ran) -> list[str]:
 
 
 @pytest.mark.slow
-@pytest.mark.parametrize("name", BROKEN)
+@pytest.mark.parametrize(
+    "name",
+    all_if_full(
+        BROKEN,
+        always=["renamed claim", "immutable field", "deleted ConfigMap", "old flaw in a new rollout", "refused object"],
+    ),
+)
 def test_what_fails_the_drill_fails_once(name: str) -> None:
     """The two engines give one error together, and no warning repeats it."""
     old, new, code = BROKEN[name]
@@ -97,7 +104,7 @@ def test_what_fails_the_drill_fails_once(name: str) -> None:
 
 
 @pytest.mark.slow
-@pytest.mark.parametrize("name", HARMLESS)
+@pytest.mark.parametrize("name", all_if_full(HARMLESS, always=["new image", "usual outage", "old mistake"]))
 def test_an_ordinary_change_passes_both(name: str) -> None:
     """That includes a new outage that needs a fault, and the outage of every rollout."""
     assert [changed(*HARMLESS[name], command=each).code for each in ("drill", "prove")] == [0, 0]
@@ -225,11 +232,14 @@ def user(name: str, **spec: object) -> Objects:
 @pytest.mark.parametrize(
     ("kept", "deleted"),
     [
-        ([*user("a"), *user("b"), volume("a")], volume("b")),
-        (user("a"), volume("a")),
-        (user("a", storageClassName="manual"), volume("a", storageClassName="manual")),
+        pytest.param([*user("a"), *user("b"), volume("a")], volume("b"), id="one of two"),
+        *only_if_full(
+            pytest.param(user("a"), volume("a"), id="the only one"),
+            pytest.param(
+                user("a", storageClassName="manual"), volume("a", storageClassName="manual"), id="named class"
+            ),
+        ),
     ],
-    ids=["one of two", "the only one", "named class"],
 )
 def test_a_deleted_volume_does_not_flip_the_guess(kept: Objects, deleted: Object) -> None:
     """The check and its trace keep the old guess, although the new version alone passes."""

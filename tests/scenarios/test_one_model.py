@@ -5,6 +5,7 @@ from pathlib import Path
 
 import pytest
 from support.harness.commands import run_command, run_on
+from support.harness.effort import only_if_full
 from support.kubernetes.builder import (
     as_text,
     budget,
@@ -67,7 +68,7 @@ def write_blocker(home, **allowed):
     Path("app.yaml").write_text(as_text(*manifests), encoding="utf-8")
 
 
-@pytest.mark.parametrize("drain", ["--event drain", "--drain worker-1"])
+@pytest.mark.parametrize("drain", ["--event drain", *only_if_full("--drain worker-1")])
 def test_a_pinned_drain_follows_its_pod_to_another_node(drain):
     """The test fails while the budget blocks any drain, and has no argument that only earlier releases needed."""
     write_blocker("worker-1", minAvailable=1)

@@ -7,6 +7,7 @@ from pathlib import Path
 
 import pytest
 from support.harness.commands import run_command
+from support.harness.effort import all_if_full
 from support.kubernetes.builder import app, as_text, budget, quota
 
 from clusterproof.checker.k8s.recovery.searches import large_searches
@@ -85,9 +86,12 @@ def write(manifests):
     Path("checks/web.py").write_text(SYSTEM)
 
 
+IN_EVERY_RUN = ["check without an input", "explore of Python", "check()", "explore()", "pytest"]
+
+
 @pytest.mark.slow
 @pytest.mark.filterwarnings("ignore::clusterproof.testing.SpecWarning")
-@pytest.mark.parametrize("door", [*DOORS, "pytest"])
+@pytest.mark.parametrize("door", all_if_full(DOORS, always=IN_EVERY_RUN))
 def test_every_door_gives_the_same_three_answers(door, pytester):
     """A rollout that hangs fails, its fix passes, and so does a single pod."""
 

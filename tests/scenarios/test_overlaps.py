@@ -10,6 +10,7 @@ import attrs
 import pytest
 from support.harness.checkout import Checkout
 from support.harness.commands import Ran, run_on
+from support.harness.effort import only_if_full
 from support.kubernetes.builder import apart, app, as_text, budget, node, pause, requests, said, service, workload
 
 from clusterproof.checker.answering.resolving import expanded
@@ -206,7 +207,7 @@ def test_a_service_goes_down_with_what_it_needs(purpose: str, stopped: bool) -> 
 
 
 @pytest.mark.slow
-@pytest.mark.parametrize("purpose", ["requests", "readiness"])
+@pytest.mark.parametrize("purpose", [*only_if_full("requests"), "readiness"])
 def test_an_overlap_passes_to_clients_with_its_fix(purpose: str) -> None:
     """The cause is in the needed workload, and the client's trace replays."""
     both = as_text(sturdy(needs=f"db: {purpose}"), app("db", kind="StatefulSet", replicas=2))

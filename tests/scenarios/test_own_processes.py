@@ -184,7 +184,7 @@ PAIRS = {
 }
 
 
-@pytest.mark.parametrize("name", all_if_full(PAIRS, always=("reads before it cordons", "stays cordoned")))
+@pytest.mark.parametrize("name", all_if_full(PAIRS, always=["stays cordoned"]))
 def test_all_ways_agree(name):
     """A flaw is refuted and its fix proved: with and without reductions, in a copy, and as a plain component."""
     prop, ids, flawed, mended = PAIRS[name]

@@ -8,6 +8,7 @@ from typing import Any
 
 import attrs
 import pytest
+from support.harness.effort import only_if_full
 from support.kubernetes.builder import scaled_object, service, workload
 
 from clusterproof import Claims, Component, always, claim, require, state, step, unbounded, weak
@@ -153,7 +154,7 @@ def evict_duplicate(c: Cluster, p: PodId) -> None:
     delete_pod(c, p)
 
 
-@pytest.mark.parametrize("event", ["container-crash", "control-plane-away"])
+@pytest.mark.parametrize("event", ["container-crash", *only_if_full("control-plane-away")])
 def test_an_autoscaled_workload_is_searched_at_its_written_size(event):
     """The endless evictions need two pods on one worker, which neither the minimum nor a simulation has."""
     manifests = [workload(replicas=2), scaled_object(minReplicaCount=1, maxReplicaCount=2)]

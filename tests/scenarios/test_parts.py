@@ -8,6 +8,7 @@ from typing import Any
 
 import pytest
 from support.harness.commands import run_command
+from support.harness.effort import only_if_full
 from support.kubernetes.group_manifests import AWAY_FROM, service, workload
 
 from clusterproof.checker.answering.preparing import prepare_subject
@@ -51,10 +52,12 @@ def verdicts(*found: dict[str, Any]) -> Verdicts:
     [
         pytest.param((CANNOT, workload("web")), ("k8s.yaml", "--property=replicas-converge"), 2, id="one refuted"),
         pytest.param(ROOM, ("deleted.yaml", "--property=node-capacity"), 2, id="no room for both"),
-        pytest.param((workload("web"),), ("k8s.yaml",), 2, id="properties of one group"),
-        pytest.param(ROOM, ("k8s.yaml",), 5, id="more parts than groups"),
+        *only_if_full(
+            pytest.param((workload("web"),), ("k8s.yaml",), 2, id="properties of one group"),
+            pytest.param(ROOM, ("k8s.yaml",), 5, id="more parts than groups"),
+        ),
         pytest.param(BOTH, ("k8s.yaml",), 3, id="a Service over both"),
-        pytest.param(BOTH, ("k8s.yaml", "--slicing=off"), 2, id="indivisible"),
+        *only_if_full(pytest.param(BOTH, ("k8s.yaml", "--slicing=off"), 2, id="indivisible")),
     ],
 )
 def test_all_parts_together(documents: Sequence[str], words: Sequence[str], count: int) -> None:

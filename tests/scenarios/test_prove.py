@@ -10,6 +10,7 @@ from pathlib import Path
 
 import pytest
 from support.harness.commands import Ran, run_command
+from support.harness.effort import only_if_full
 from support.kubernetes.builder import app, as_text, budget, quota, thing, with_metadata, workload
 
 from clusterproof.checker.cli import one_environment
@@ -254,17 +255,19 @@ def test_other_old_flaws_stay_known():
     ("objects", "words", "claims"),
     [
         ([WEB], "", ["PROVED:", "converge", "survive"]),
-        ([WEB], "--event rollout", ["you named:", "converge"]),
+        *only_if_full(([WEB], "--event rollout", ["you named:", "converge"])),
         ([WEB, REMOTE_CHART], "", ["what was read", "converge", "survive"]),
-        ([WEB], "--part 1/2", []),
+        *only_if_full(([WEB], "--part 1/2", [])),
         ([app("web", {"image": "web:2"}, replicas=1)], "--from old.yaml", []),
-        ([workload(kind="StatefulSet", replicas=1)], "--event worker-lost", ["with caveats:", "converge"]),
+        *only_if_full(
+            ([workload(kind="StatefulSet", replicas=1)], "--event worker-lost", ["with caveats:", "converge"])
+        ),
         (
             [WEB, BLOCKING, app("cart", replicas=1)],
             "--accept web:drain",
             ["1 of 2 workloads:", "converge", "survive"],
         ),
-        ([WEB, BLOCKING], "--accept web:drain", []),
+        *only_if_full(([WEB, BLOCKING], "--accept web:drain", [])),
         ([WEB, BLOCKING], "", []),
     ],
 )

@@ -10,6 +10,7 @@ from io import StringIO
 from xml.etree import ElementTree as ET
 
 import pytest
+from support.harness.effort import only_if_full
 from support.kubernetes.check_files import CHECK_FILE, CONVERGES, break_it, lay_out
 
 pytestmark = pytest.mark.slow
@@ -146,11 +147,13 @@ def test_selected_properties_are_checked_alone(pytester: pytest.Pytester, words:
             "web.clusterproof.yaml:1: faults.crash-nod: there is no fault 'crash-nod'*",
         ),
         ("manifests: [\n", "web.clusterproof.yaml*"),
-        ("properties: [no-such]\nmanifests: k8s\n", "web.clusterproof.yaml:1: properties: there is no property*"),
-        ("manifests: gone\n", "*gone*"),
-        (
-            "accept: replicas-converg\nmanifests: k8s\n",
-            "*:1: accept: there is no event or property *",
+        *only_if_full(
+            ("properties: [no-such]\nmanifests: k8s\n", "web.clusterproof.yaml:1: properties: there is no property*"),
+            ("manifests: gone\n", "*gone*"),
+            (
+                "accept: replicas-converg\nmanifests: k8s\n",
+                "*:1: accept: there is no event or property *",
+            ),
         ),
     ],
 )
@@ -181,7 +184,7 @@ def test_undetermined_fails_unless_the_file_allows_it(pytester: pytest.Pytester)
     allowed.stdout.fnmatch_lines(["*allowed to be undetermined*", "web.clusterproof.yaml::*UNDETERMINED: *5 states*"])
 
 
-@pytest.mark.parametrize("dist", ["load", "loadfile"])
+@pytest.mark.parametrize("dist", [*only_if_full("load"), "loadfile"])
 def test_xdist(pytester: pytest.Pytester, dist: str) -> None:
     """The same tests pass and fail in several processes, and --dist loadfile
     keeps the tests of a file in one of them.

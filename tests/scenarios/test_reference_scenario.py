@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 import pytest
+from support.harness.effort import only_if_full
 from support.systems.builtin import NO_FAULTS, WORKER, WORKER2, check, example, verdicts
 
 from clusterproof import Bounds, Claims, claim, eventually_always, step
@@ -193,7 +194,7 @@ def test_the_config_map_trap_blocks_a_drain(trap):
     assert [s.action for s in trace.steps].count("delete_evicted") == 1
 
 
-@pytest.mark.parametrize("timing", ["timed", "untimed"])
+@pytest.mark.parametrize("timing", ["timed", *only_if_full("untimed")])
 def test_an_ordinary_rollout_keeps_its_floor_and_breaks_its_ceiling(timing):
     """A rollout never has too few available pods, but may have too many pods, because a surge pod comes before the old
     one goes.

@@ -6,6 +6,7 @@ from pathlib import Path
 
 import pytest
 from support.harness.commands import run_on
+from support.harness.effort import all_if_full, only_if_full
 from support.kubernetes.builder import (
     Object,
     apart,
@@ -68,7 +69,13 @@ def codes_of(ran) -> set[str]:
     return {each["code"] for each in ran.data["diagnostics"] if each["level"] == "error"}
 
 
-@pytest.mark.parametrize("name", LOSSES)
+@pytest.mark.parametrize(
+    "name",
+    all_if_full(
+        LOSSES,
+        always=["deletions", "deletions, two pods apart", "taints, by a rule for nodes", "no taints, by the scope"],
+    ),
+)
 def test_a_lost_webhook_may_keep_pods_on_its_node(name: str) -> None:
     """Exactly the workloads whose taint or deletion it refuses are refuted, and the others are proved."""
     objects, refuted = LOSSES[name]
@@ -102,7 +109,9 @@ def test_a_webhook_on_the_control_plane_keeps_no_pod(hook: Object) -> None:
     assert all("because its pods require a control-plane node" in each.said for each in (checked, drilled))
 
 
-@pytest.mark.parametrize(("keys", "codes"), [([ROLE], set()), ([ROLE, "pool"], {KEPT}), (["pool"], {KEPT})])
+@pytest.mark.parametrize(
+    ("keys", "codes"), [([ROLE], set()), ([ROLE, "pool"], {KEPT}), *only_if_full((["pool"], {KEPT}))]
+)
 def test_a_webhook_that_may_be_on_a_worker_still_keeps_pods(keys: list[str], codes: set[str]) -> None:
     """Real workers may have any other label."""
     ran = run_on("check --event=worker-lost --workers=2 --try-fixes=off", on_either(*keys), workload(), TAINTS)
@@ -156,7 +165,14 @@ EVERYTHING = gate_on("*", "*", objectSelector={"matchExpressions": [NOT_HERE | {
 TWICE = TAINTS | {"webhooks": [*TAINTS["webhooks"], TAINTS["webhooks"][0] | {"name": "other.example.com"}]}
 
 
-@pytest.mark.parametrize("hook", [DELETIONS, TAINTS, EVERYTHING, TWICE], ids=["deletions", "taints", "both", "twice"])
+@pytest.mark.parametrize(
+    "hook",
+    [
+        *only_if_full(pytest.param(DELETIONS, id="deletions"), pytest.param(TAINTS, id="taints")),
+        pytest.param(EVERYTHING, id="both"),
+        *only_if_full(pytest.param(TWICE, id="twice")),
+    ],
+)
 def test_narrower_rules_are_proved(hook: Object) -> None:
     """The fix changes the webhook, and passes its trial."""
     ran = run_on(["check", "--event=worker-lost", "--workers=2", "--try-fixes=on"], ONE, workload(), hook)
@@ -167,8 +183,13 @@ def test_narrower_rules_are_proved(hook: Object) -> None:
 
 @pytest.mark.parametrize(
     "hook",
-    [gate_on("pods", "DELETE", **ONLY_WEB), gate_on("nodes", "UPDATE"), gate_on("nodes/*", "UPDATE")],
-    ids=["DELETE", "nodes", "nodes/*"],
+    [
+        pytest.param(gate_on("pods", "DELETE", **ONLY_WEB), id="DELETE"),
+        *only_if_full(
+            pytest.param(gate_on("nodes", "UPDATE"), id="nodes"),
+            pytest.param(gate_on("nodes/*", "UPDATE"), id="nodes/*"),
+        ),
+    ],
 )
 def test_no_fix_takes_away_the_purpose_of_a_rule(hook: Object) -> None:
     """A rule that exists for the refused request gets no patch."""
@@ -177,7 +198,9 @@ def test_no_fix_takes_away_the_purpose_of_a_rule(hook: Object) -> None:
     assert (codes_of(ran), ran.data["fixes"]) == ({KEPT}, [])
 
 
-@pytest.mark.parametrize("hook", [DELETIONS, TAINTS], ids=["deletions", "taints"])
+@pytest.mark.parametrize(
+    "hook", [pytest.param(DELETIONS, id="deletions"), *only_if_full(pytest.param(TAINTS, id="taints"))]
+)
 def test_the_drill_names_the_same_cause(hook: Object) -> None:
     """The only pod of web stays on the lost node in a simulation, too."""
     ran = run_on(["drill", "--event=worker-lost", "--workers=2"], ONE, app(), hook)

@@ -7,6 +7,7 @@ from unittest import mock
 
 import pytest
 from support.harness.commands import Ran
+from support.harness.effort import all_if_full
 from support.kubernetes.builder import (
     Object,
     apart,
@@ -55,7 +56,7 @@ def upgraded(objects: list[Object], *words: str, workers: list[Object] = POOLS) 
     return checked(objects, workers, "--event=upgrade", *words)
 
 
-@pytest.mark.parametrize("reason", TIED)
+@pytest.mark.parametrize("reason", all_if_full(TIED, always=["a selector", "a local volume"]))
 def test_a_tied_pod_names_the_drain_that_it_needs(reason: str) -> None:
     """The limit stands although the selection leaves out the workload that blocks the drain."""
     found = [upgraded([*TIED[reason], *others], "--workload=web") for others in (BLOCKING, MENDED)]

@@ -8,7 +8,7 @@ import re
 from functools import cache
 
 import pytest
-from support.harness.effort import only_if_thorough
+from support.harness.effort import only_if_full, only_if_thorough
 from support.harness.shared_folders import MANIFESTS
 
 from clusterproof.checker.cli import main
@@ -118,7 +118,7 @@ ROOMY = {
 """Correct files that fit on two small nodes -> the properties to check."""
 
 
-@pytest.mark.parametrize(("file", "promises"), ROOMY.items())
+@pytest.mark.parametrize(("file", "promises"), only_if_full(*ROOMY.items()) or [*ROOMY.items()][:2])
 @pytest.mark.slow
 def test_a_roomy_real_manifest_raises_no_alarm(file, promises, tmp_path, capsys):
     """A real manifest with enough room has no violation: replicas converge, a

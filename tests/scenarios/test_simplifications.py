@@ -8,6 +8,7 @@ from pathlib import Path
 import attrs
 import pytest
 from support.harness.commands import run_on
+from support.harness.effort import all_if_full, only_if_full
 from support.kubernetes.builder import (
     HOSTNAME,
     ZONE,
@@ -259,7 +260,26 @@ def cell(event: str, *objects):
     return run_on(f"check --out traces --event {event}", *objects).cell()
 
 
-@pytest.mark.parametrize("name", PAIRS)
+@pytest.mark.parametrize(
+    "name",
+    all_if_full(
+        PAIRS,
+        always=[
+            "KEDA's minimum",
+            "two autoscalers",
+            "storage at the largest size",
+            "a budget behind a webhook",
+            "a DaemonSet under a quota",
+            "zonal disks",
+            "matchConditions",
+            "a missing Service",
+            "a wait for its own Service",
+            "a DaemonSet lends no excuse",
+            "an unknown topology key",
+            "a missing claim",
+        ],
+    ),
+)
 @pytest.mark.usefixtures("without_scenarios")
 def test_the_flawed_version_gets_no_plain_proof(name):
     """The mended version gets one, and each counterexample is an ordinary trace."""
@@ -293,7 +313,9 @@ def test_a_group_in_one_zone_keeps_the_workers_that_it_needs_there():
 
 
 @pytest.mark.parametrize(("counted", "verdict"), [({"part": "all"}, "REFUTED"), ({"app": "web"}, "PROVED")])
-@pytest.mark.parametrize("zones", ["", "bbbbaaa"], ids=["assumed nodes", "described nodes"])
+@pytest.mark.parametrize(
+    "zones", [pytest.param("", id="assumed nodes"), *only_if_full(pytest.param("bbbbaaa", id="described nodes"))]
+)
 def test_a_spread_that_counts_a_daemon_set_keeps_all_workers(zones, counted, verdict):
     """If the disk is in the zone with most workers, their pods leave no place for a new one there."""
     even = spread(key=ZONE, labelSelector={"matchLabels": counted})

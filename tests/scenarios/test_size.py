@@ -10,6 +10,7 @@ from types import SimpleNamespace
 import attrs
 import pytest
 from support.harness.commands import run_command, run_on
+from support.harness.effort import only_if_full
 from support.kubernetes.builder import (
     apart,
     as_text,
@@ -129,9 +130,11 @@ def spare_allowances(check, monkeypatch):
     [
         ("", [SMALL], None),
         ("", [workload("cart", replicas=6)], 2),
-        ("--workload web", [workload("cart", replicas=6)], 2),
-        ("--workload web", [workload(name, replicas=6) for name in ("a", "b", "c", "d")], 1),
-        ("--orders all", [], 5),
+        *only_if_full(
+            ("--workload web", [workload("cart", replicas=6)], 2),
+            ("--workload web", [workload(name, replicas=6) for name in ("a", "b", "c", "d")], 1),
+            ("--orders all", [], 5),
+        ),
     ],
 )
 def test_few_large_workloads_get_the_spare_allowances(check, spare_allowances, words, others, allowances):
@@ -433,7 +436,7 @@ def test_only_a_shared_volume_joins_nothing(storage, groups):
 
 
 @pytest.mark.slow
-@pytest.mark.parametrize("further", [[], [budget(minAvailable=1)]])
+@pytest.mark.parametrize("further", [*only_if_full([]), [budget(minAvailable=1)]])
 def test_workloads_on_a_shared_volume_have_the_cells_of_one_search(check, further):
     """Searching them apart changes no cell, with a flaw and without."""
     objects = volume(), static(), workload(pod=mounts("data")), workload("cart", pod=mounts("data")), *further

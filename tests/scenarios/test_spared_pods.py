@@ -3,6 +3,7 @@
 from pathlib import Path
 
 import pytest
+from support.harness.effort import all_if_full
 from support.kubernetes.builder import (
     apart,
     as_text,
@@ -110,7 +111,9 @@ def assert_refuted(flawed, text="web"):
         check(flawed)
 
 
-@pytest.mark.parametrize("name", EXCUSED)
+@pytest.mark.parametrize(
+    "name", all_if_full(EXCUSED, always=["DaemonSet", "StatefulSet", "claim", "claim in a zone", "need", "quota"])
+)
 def test_an_excuse_hides_no_damage_on_the_other_workers(name):
     """A component that keeps killing the pods that are left is refuted, and one that only fences is not."""
     manifests, options = EXCUSED[name]

@@ -4,6 +4,7 @@ from __future__ import annotations
 
 import pytest
 from support.harness.commands import run_on
+from support.harness.effort import all_if_full
 from support.kubernetes.builder import claim, mounts, workload
 from support.kubernetes.full_nodes import nodes
 
@@ -30,7 +31,7 @@ PAIRS = {
 """The objects with a flaw, and those without it."""
 
 
-@pytest.mark.parametrize("name", PAIRS)
+@pytest.mark.parametrize("name", all_if_full(PAIRS, always=["too large"]))
 def test_a_job_without_a_node_fails(name):
     """The workload beside it keeps its proofs, and the mended version passes."""
     flawed, mended = (run_on("prove", workload(), *objects) for objects in PAIRS[name])

@@ -7,6 +7,7 @@ from unittest.mock import Mock
 
 import pytest
 from support.harness.commands import run_command, run_on
+from support.harness.effort import only_if_full
 from support.kubernetes import dumps, tight_clusters
 from support.kubernetes.builder import (
     HOSTNAME,
@@ -89,9 +90,11 @@ def test_a_preference_makes_the_placement_usual():
     [
         ({}, workload("cache"), True),
         (prefers("cache"), workload("cache"), False),
-        ({}, workload("cache", pod=prefers("db", "podAntiAffinity")), False),
-        ({}, dumps.pod("cache-1", "n1", cpu="3900m", memory="7Gi"), False),
-        ({"schedulerName": "packer"}, workload("cache"), False),
+        *only_if_full(
+            ({}, workload("cache", pod=prefers("db", "podAntiAffinity")), False),
+            ({}, dumps.pod("cache-1", "n1", cpu="3900m", memory="7Gi"), False),
+            ({"schedulerName": "packer"}, workload("cache"), False),
+        ),
     ],
 )
 def test_what_the_simulations_lack_may_change_the_scores(pod, neighbour, is_unusual):
@@ -116,14 +119,16 @@ def local_volumes(*nodes):
     ("others", "keeps_apart", "adds_a_node"),
     [
         ([default_class()], True, True),
-        ([default_class() | {"volumeBindingMode": "Immediate"}], False, True),
-        (
-            [autoscaler(3, 5, scaleTargetRef={"apiVersion": "apps/v1", "kind": "StatefulSet", "name": "db"})],
-            False,
-            True,
+        *only_if_full(
+            ([default_class() | {"volumeBindingMode": "Immediate"}], False, True),
+            (
+                [autoscaler(3, 5, scaleTargetRef={"apiVersion": "apps/v1", "kind": "StatefulSet", "name": "db"})],
+                False,
+                True,
+            ),
         ),
         (local_volumes("n1", "n1", "n2"), False, False),
-        (local_volumes("n1", "n1", "n2", "n3"), True, False),
+        *only_if_full((local_volumes("n1", "n1", "n2", "n3"), True, False)),
     ],
 )
 def test_no_advice_leaves_a_pod_without_a_node(others, keeps_apart, adds_a_node):

@@ -10,6 +10,7 @@ from pathlib import Path
 
 import pytest
 from support.harness.commands import run_command, run_on
+from support.harness.effort import only_if_full
 from support.harness.shared_folders import PLANTED_FLAWS
 from support.kubernetes.builder import (
     HOSTNAME,
@@ -252,7 +253,10 @@ def test_examples_and_statistics_in_pytest():
 @PLANTED_FLAWS.needed
 @pytest.mark.parametrize(
     "name",
-    ["rollout-during-a-drain-takes-the-quota", "webhook-guards-itself-in-a-rollout", "rollout-after-a-lost-worker"],
+    [
+        *only_if_full("rollout-during-a-drain-takes-the-quota", "webhook-guards-itself-in-a-rollout"),
+        "rollout-after-a-lost-worker",
+    ],
 )
 def test_a_part_of_the_benchmark(name):
     """A fixed number of examples tells the flaw from its twin."""

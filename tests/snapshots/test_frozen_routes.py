@@ -7,6 +7,7 @@ from pathlib import Path
 
 import pytest
 from support.harness.commands import run_on
+from support.harness.effort import only_if_full
 from support.kubernetes.builder import apart, app, budget, pause, quota
 
 from clusterproof.checker.render.drawing.shapes import Label
@@ -53,11 +54,12 @@ def test_the_cause_is_told_and_its_fix_is_proved(name: str, snapshot: Callable[[
 @pytest.mark.parametrize(
     "objects",
     [
-        [web(surge=0, unavailable=1, pod=apart())],
-        [web(1, pod=apart())],
-        [ONE_DOWN, quota({"pods": 2})],
+        pytest.param([web(surge=0, unavailable=1, pod=apart())], id="apart"),
+        *only_if_full(
+            pytest.param([web(1, pod=apart())], id="one-apart"),
+            pytest.param([ONE_DOWN, quota({"pods": 2})], id="quota"),
+        ),
     ],
-    ids=["apart", "one-apart", "quota"],
 )
 def test_the_fix_needs_no_room_for_another_pod(objects: list[object]) -> None:
     """The rollout still finishes with it, where a surge or a second replica would make it hang."""

@@ -3,6 +3,7 @@
 import json
 
 import pytest
+from support.harness.effort import only_if_full
 from support.kubernetes.builder import app, as_text, env, init, probe, read, thing
 from support.kubernetes.drills import drill_cells
 
@@ -49,10 +50,12 @@ def test_which_probes_ask_the_api_server(script, is_needed):
     ("fields", "symptom"),
     [
         ({"container": probe("liveness", *ASKS)}, "fails its liveness probe"),
-        ({"container": probe("readiness", *ASKS)}, "fails its readiness probe"),
-        ({"needs": "kubernetes", "namespace": "shop"}, "answers no requests"),
+        *only_if_full(
+            ({"container": probe("readiness", *ASKS)}, "fails its readiness probe"),
+            ({"needs": "kubernetes", "namespace": "shop"}, "answers no requests"),
+        ),
         ({"container": probe("liveness", *ASKS), "needs": "kubernetes: nothing"}, ""),
-        ({"pod": init("kubectl wait job/migrate")}, ""),
+        *only_if_full(({"pod": init("kubectl wait job/migrate")}, "")),
     ],
 )
 def test_check_and_drill_agree(check, fields, symptom):
@@ -84,7 +87,7 @@ def test_a_node_that_is_cut_off_lacks_the_api_server(check):
 
 
 @pytest.mark.slow
-@pytest.mark.parametrize("kind", ["liveness", "readiness"])
+@pytest.mark.parametrize("kind", ["liveness", *only_if_full("readiness")])
 def test_reductions_change_no_verdict(check, kind):
     """The outage starts timers in one group, and a crash in the other."""
     text = as_text(app("web", probe(kind, *ASKS)), app("db"))

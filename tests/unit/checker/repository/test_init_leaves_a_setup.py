@@ -10,6 +10,7 @@ from pathlib import Path
 import pytest
 import yaml
 from support.harness.commands import run_command
+from support.harness.effort import only_if_full
 from unit.checker.repository.repositories import (
     HELM,
     SOURCE,
@@ -96,19 +97,21 @@ def declared():
             id="base",
         ),
         pytest.param(REQUIRED, "chart: k8s/shop", "a password is needed", id="chart", marks=needs_helm),
-        pytest.param(
-            chart("shop") | {"deploy.sh": "helm upgrade a ./shop -f a.yaml", "a.yaml": "{% if a %}\nweb: {{ b }}"},
-            "chart: shop",
-            "with these values",
-            id="values",
-            marks=needs_helm,
-        ),
-        pytest.param(chart("shop") | HELMFILE, "command: helmfile --file", "--run-commands", id="command"),
-        pytest.param(
-            {"k8s/flux/kustomization.yaml": "resources: [gone.yaml, a.yaml]", "k8s/flux/a.yaml": flux("a", "apps")},
-            "kustomization: k8s/flux",
-            "there is no file or kustomization",
-            id="entry point",
+        *only_if_full(
+            pytest.param(
+                chart("shop") | {"deploy.sh": "helm upgrade a ./shop -f a.yaml", "a.yaml": "{% if a %}\nweb: {{ b }}"},
+                "chart: shop",
+                "with these values",
+                id="values",
+                marks=needs_helm,
+            ),
+            pytest.param(chart("shop") | HELMFILE, "command: helmfile --file", "--run-commands", id="command"),
+            pytest.param(
+                {"k8s/flux/kustomization.yaml": "resources: [gone.yaml, a.yaml]", "k8s/flux/a.yaml": flux("a", "apps")},
+                "kustomization: k8s/flux",
+                "there is no file or kustomization",
+                id="entry point",
+            ),
         ),
     ],
 )
@@ -129,13 +132,20 @@ def test_a_source_that_cannot_be_rendered_stays(files, source, reason, is_minor)
 @pytest.mark.parametrize(
     "files",
     [
-        {"k8s/side/old[1].yaml": RETIRED},
-        {"k8s/side/old.yaml": "apiVersion: v1\nkind: Service\nmetadata: {name: ["},
-        {"k8s/template.yaml": workload("{{ name }}")},
-        {"k8s/a/budget.yaml": budget(2), "k8s/budget.yaml": budget(1), "k8s/a/a.yaml": workload("a", 2)},
-        {"tools/load/all.yaml": f"{workload('load', 2)}---\n{budget(2).replace('web', 'load')}"},
+        pytest.param({"k8s/side/old[1].yaml": RETIRED}, id="retired"),
+        *only_if_full(
+            pytest.param({"k8s/side/old.yaml": "apiVersion: v1\nkind: Service\nmetadata: {name: ["}, id="no YAML"),
+            pytest.param({"k8s/template.yaml": workload("{{ name }}")}, id="template"),
+            pytest.param(
+                {"k8s/a/budget.yaml": budget(2), "k8s/budget.yaml": budget(1), "k8s/a/a.yaml": workload("a", 2)},
+                id="copy",
+            ),
+        ),
+        pytest.param(
+            {"tools/load/all.yaml": f"{workload('load', 2)}---\n{budget(2).replace('web', 'load')}"},
+            id="flaw in a doubtful folder",
+        ),
     ],
-    ids=["retired", "no YAML", "template", "copy", "flaw in a doubtful folder"],
 )
 def test_init_changes_no_answer(files):
     """Neither a bad file nor a folder that may not be deployed is left out."""
@@ -166,11 +176,15 @@ def test_no_budget_is_lost_with_an_invalid_neighbour():
 @pytest.mark.parametrize(
     "files",
     [
-        {"k8s/old.yaml": RETIRED},
-        {"k8s/side/old.yaml": RETIRED, "deploy.sh": "kubectl apply -R -f k8s"},
-        {"apps/old/old.yaml": RETIRED, "root/a.yaml": argo("old", "apps/old") + argo("main", "k8s")},
+        *only_if_full(pytest.param({"k8s/old.yaml": RETIRED}, id="main folder")),
+        pytest.param({"k8s/side/old.yaml": RETIRED, "deploy.sh": "kubectl apply -R -f k8s"}, id="script"),
+        *only_if_full(
+            pytest.param(
+                {"apps/old/old.yaml": RETIRED, "root/a.yaml": argo("old", "apps/old") + argo("main", "k8s")},
+                id="Argo CD",
+            )
+        ),
     ],
-    ids=["main folder", "script", "Argo CD"],
 )
 def test_a_mistake_in_a_deployed_manifest_stays(files):
     """`check` reports it, and the workflow fails only for a new one."""

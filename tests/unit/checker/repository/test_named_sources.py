@@ -10,6 +10,7 @@ from pathlib import Path
 
 import pytest
 from support.harness.commands import run_command
+from support.harness.effort import only_if_full
 from support.kubernetes.builder import as_text, budget, env, thing, workload
 from unit.checker.repository.repositories import needs_helm, needs_kustomize, write
 
@@ -71,10 +72,14 @@ def _inner_folder(tmp_path, monkeypatch):
     ("files", "words", "flawed"),
     [
         pytest.param(CHART | {"own.yaml": BLOCKING}, "-f shop --values own.yaml", "own.yaml", marks=needs_helm),
-        pytest.param(CHART | {"shop/values-prod.yaml": BLOCKING}, "-f shop", "shop/values-prod.yaml", marks=needs_helm),
-        pytest.param(KUSTOMIZED, "-k k8s", "k8s/budget.yaml", marks=needs_kustomize),
+        *only_if_full(
+            pytest.param(
+                CHART | {"shop/values-prod.yaml": BLOCKING}, "-f shop", "shop/values-prod.yaml", marks=needs_helm
+            ),
+            pytest.param(KUSTOMIZED, "-k k8s", "k8s/budget.yaml", marks=needs_kustomize),
+        ),
         (PLAIN | {"clusterproof.yaml": ENVIRONMENTS}, "--environment west", "k8s/budget.yaml"),
-        (PLAIN | {"check.yaml": "sources: [k8s]"}, "check.yaml", "k8s/budget.yaml"),
+        *only_if_full((PLAIN | {"check.yaml": "sources: [k8s]"}, "check.yaml", "k8s/budget.yaml")),
     ],
 )
 def test_a_trace_names_its_sources(files, words, flawed, capsys, monkeypatch):

@@ -39,7 +39,7 @@ UNREADABLE = {
 }
 
 
-@pytest.mark.parametrize("name", all_if_full(UNREADABLE, always=("object", "kustomization")))
+@pytest.mark.parametrize("name", all_if_full(UNREADABLE, always=["object"]))
 def test_it_fails_for_the_flaw_and_passes_once_mended(name):
     """It runs from any folder, and a budget that can no longer be read is no fix."""
     test = pinned(UNREADABLE[name])

@@ -4,6 +4,7 @@ from __future__ import annotations
 
 import pytest
 from support.harness.commands import run_command
+from support.harness.effort import only_if_full
 from unit.checker.repository.repositories import chart, flux, needs_helm, needs_kustomize, workload, write
 
 pytestmark = pytest.mark.slow
@@ -59,7 +60,11 @@ def test_a_broken_source_is_a_warning(sound, damage, reason):
 
 @pytest.mark.parametrize(
     ("sound", "damage", "reason"),
-    [*BREAKS, pytest.param(chart("apps/api"), NEEDS_VALUES, "tls", id="a missing value", marks=needs_helm)],
+    [
+        BREAKS[0],
+        *only_if_full(*BREAKS[1:]),
+        pytest.param(chart("apps/api"), NEEDS_VALUES, "tls", id="a missing value", marks=needs_helm),
+    ],
 )
 def test_a_change_that_breaks_a_source_does_not_pass(sound, damage, reason):
     """The change that mends it passes, and so does one that leaves it as broken as it was."""

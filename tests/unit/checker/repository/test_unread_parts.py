@@ -7,6 +7,7 @@ from pathlib import Path
 
 import pytest
 from support.harness.commands import run_command
+from support.harness.effort import only_if_full
 from unit.checker.repository.repositories import ARGO, FLUX, SOURCE, chart, custom, needs_helm, read, workload, write
 
 pytestmark = pytest.mark.slow
@@ -42,13 +43,11 @@ def last_line(*words):
     "words",
     [
         CHECK,
-        [*CHECK, "-v"],
-        [*CHECK, "--from", "before"],
+        *only_if_full([*CHECK, "-v"], [*CHECK, "--from", "before"]),
         ["explore", "--event", "upgrade", "--examples", "2"],
-        ["explore", "--overlaps", "--examples", "1", "--try-fixes", "off"],
+        *only_if_full(["explore", "--overlaps", "--examples", "1", "--try-fixes", "off"]),
         ["drill", "--event", "rollout"],
-        ["drill", "--event", "rollout", "-v"],
-        ["drill", "--from", "before"],
+        *only_if_full(["drill", "--event", "rollout", "-v"], ["drill", "--from", "before"]),
     ],
     ids=" ".join,
 )

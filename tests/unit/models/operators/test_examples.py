@@ -1,6 +1,7 @@
 """The public bugs are refuted and their fixes proved."""
 
 import pytest
+from support.harness.effort import all_if_full
 from support.operators.checking import answers, happened
 
 from clusterproof.checker.check import check_system
@@ -22,7 +23,9 @@ BUGS = {
 }
 
 
-@pytest.mark.parametrize("name", BUGS)
+@pytest.mark.parametrize(
+    "name", all_if_full(BUGS, always=["two_secrets", "late_finalizer", "stale_deletion", "kopf_claim"])
+)
 def test_bug_is_refuted_and_its_fix_proved(name):
     """The bug breaks the expected property, and the fixed operator breaks none."""
     refuted, says = BUGS[name]
