@@ -311,7 +311,9 @@ def test_overlaps_name_a_neighbour_that_may_preempt(priority: int, expected: Ans
     assert overlapped([three, service(), budget(), neighbour, own]) is expected
 
 
-@pytest.mark.parametrize("command", ["check", "explore --event=upgrade", "explore --overlaps", "drill --event=upgrade"])
+@pytest.mark.parametrize(
+    "command", ["check", *only_if_full("explore --event=upgrade", "explore --overlaps"), "drill --event=upgrade"]
+)
 def test_every_screen_names_what_is_not_simulated(command: str) -> None:
     """These are the pods of an unknown operator, and the limits on attached volumes."""
     drivers = [{"name": "ebs.csi.aws.com", "nodeID": "a", "allocatable": {"count": 1}}]

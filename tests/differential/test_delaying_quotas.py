@@ -138,7 +138,9 @@ MISCOUNTS = {
 
 
 @pytest.mark.usefixtures("blind")
-@pytest.mark.parametrize("mistake", MISCOUNTS)
+@pytest.mark.parametrize(
+    "mistake", all_if_full(MISCOUNTS, always=["a rollout needs nothing", "stored pods stop counting"])
+)
 def test_a_mistake_in_the_count_gives_a_false_proof(mistake, monkeypatch):
     """The search alone refutes the input, and proves it once the mistake is planted."""
     event, hard, module, name, planted = MISCOUNTS[mistake]

@@ -9,7 +9,7 @@ import random
 from collections.abc import Callable
 
 import pytest
-from support.harness.effort import run_seed, scaled
+from support.harness.effort import all_if_full, every_fourth, run_seed, scaled
 from support.kubernetes.variety import SYSTEMS
 
 from clusterproof.checker.search.symmetry.declared import sampled_rows
@@ -28,7 +28,7 @@ def compare(compiled: Compiled, evaluate: Callable[[], object]) -> None:
     recorder.fold_caches = known
 
 
-@pytest.mark.parametrize("name", ["mini-cluster", *SYSTEMS])
+@pytest.mark.parametrize("name", ["mini-cluster", *all_if_full(SYSTEMS, always=every_fourth(SYSTEMS))])
 def test_the_same_is_found(name: str) -> None:
     """In every state, every action reads and does the same, and every property says the same."""
     compiled = Compiled(SYSTEMS.get(name, mini_cluster.system)())

@@ -7,7 +7,7 @@ from unittest import mock
 
 import attrs
 import pytest
-from support.harness.effort import minimum, seeds
+from support.harness.effort import minimum, only_if_full, seeds
 from support.strategies import reporting_systems, summary_systems
 from support.traps.order_traps import Plant, at_the_hour, dials, no_alarm, plant
 from support.traps.postponed import comparison_traps, late_traps, liveness_traps
@@ -68,7 +68,7 @@ def proofs_of(result):
     return [one for one in result.explorations if one.merged]
 
 
-@pytest.mark.parametrize("systems", [reporting_systems, summary_systems])
+@pytest.mark.parametrize("systems", [*only_if_full(reporting_systems), summary_systems])
 @pytest.mark.parametrize("orders", [0, 2])
 def test_random_systems(systems, orders, monkeypatch):
     """The verdicts are those of all orders, whether the proof or a single order finds the counterexamples."""

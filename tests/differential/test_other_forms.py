@@ -78,7 +78,7 @@ def test_a_drawn_dump_fails_in_each_form(seed):
     assert not unintended(failing)
 
 
-@pytest.mark.parametrize("seed", seeds(20))
+@pytest.mark.parametrize("seed", all_if_full(seeds(20), always=range(2)))
 def test_the_drill_also_fails_on_servers(seed):
     """The drill loses the servers that `check` loses, unless one is dead already."""
     losses = (each for each in drawn_dumps(seed) if each.event == "worker-lost" and "unreachable" not in str(each))

@@ -88,7 +88,7 @@ def is_proved(system: Any, out: Any, **options: Any) -> bool:
 
 @pytest.mark.filterwarnings("ignore::clusterproof.testing.SpecWarning")  # a mended controller may have nothing to do
 @pytest.mark.parametrize("is_mended", [False, True])
-@pytest.mark.parametrize("has_events", [False, True])
+@pytest.mark.parametrize("has_events", [*only_if_full(False), True])
 @pytest.mark.parametrize(
     ("controller", "event", "faults"),
     [

@@ -40,7 +40,7 @@ from differential.postponed_conditions import (
     WRITES,
     Condition,
 )
-from support.harness.effort import minimum, seeds
+from support.harness.effort import minimum, only_if_full, seeds
 from support.kubernetes.variety import SYSTEMS
 from support.strategies import phased_systems, reporting_systems, summary_systems
 from support.traps import recomputing_traps
@@ -351,7 +351,7 @@ def shown(result: Any) -> dict[str, set[tuple[Any, ...]]]:
     return found
 
 
-@pytest.mark.parametrize("name", ["slow to listen", "crash twice", "rollback"])
+@pytest.mark.parametrize("name", [*only_if_full("slow to listen"), "crash twice", *only_if_full("rollback")])
 def test_clusters(name, monkeypatch):
     """A check of a cluster gives the same answers as one in all orders, and equally short counterexamples."""
     monkeypatch.setattr(choice, "SMALL_STATES", 50)  # otherwise these clusters are too small for this

@@ -39,7 +39,7 @@ from clusterproof.models.kubernetes.state.names import ServiceId
 pytestmark = pytest.mark.slow
 
 
-@pytest.mark.parametrize("shares_service", [False, True])
+@pytest.mark.parametrize("shares_service", [*only_if_full(False), True])
 def test_drawn_clusters_get_the_verdicts_of_all_orders(shares_service):
     """The comparison finds no mistake, and many clusters are compared completely."""
     counts = Counter()

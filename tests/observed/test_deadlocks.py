@@ -9,10 +9,12 @@ import pytest
 from observed.installation import Installation
 from observed.judge.events import Judge
 from observed.objects import node_of, path_of
+from support.harness.effort import skip_unless_full
 from support.kubernetes import builder
 from support.kubernetes.builder import Object
 
-pytestmark = pytest.mark.slow
+# They test only Kubernetes. In every run, scenarios/test_written_scenarios.py finds the same deadlocks in the model.
+pytestmark = [pytest.mark.slow, skip_unless_full()]
 
 WEB, DB = "Deployment/web", "StatefulSet/db"
 

@@ -15,9 +15,11 @@ from observed.judge.folders import Folder, keep
 from observed.judge.labels import Label, labels_of
 from observed.judge.plays import Play, perform
 from observed.judge.table import Table
+from support.harness.effort import skip_unless_full
 from support.kubernetes import builder
 
-pytestmark = pytest.mark.slow
+# In every run, test_labels.py compares the product with labels that the judge has stored.
+pytestmark = [pytest.mark.slow, skip_unless_full()]
 
 SIZE = {"cpu": "4", "memory": "8Gi", "pods": "110"}
 NODES = [builder.node(f"worker-{n}", {builder.ZONE: "a"}, SIZE) for n in (1, 2)]

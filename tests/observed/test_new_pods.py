@@ -14,6 +14,7 @@ import pytest
 from observed.control_plane import ControlPlane
 from observed.dry_run import Answer, dry_run
 from observed.edge_manifests import Json, edges
+from support.harness.effort import skip_unless_full
 from support.kubernetes.builder import as_text, read, thing, with_metadata
 from support.kubernetes.starts import CLASSES, REFUSED
 
@@ -98,6 +99,7 @@ def disagreement(made: NewPod, seed: NewPod, answer: Answer) -> str:
     return "" if made.refusals or set(made.gates) - set(seed.gates) or is_assumed else answer.body["message"]
 
 
+@skip_unless_full()  # in every run, the other tests and test_pod_validation.py compare refusals
 def test_pods_of_odd_templates(api_server: ControlPlane) -> None:
     """Where the server accepts a template with one odd field, it refuses the pod only for a refusal or at a gate."""
     namespace = new_namespace(api_server, "odd-pods")

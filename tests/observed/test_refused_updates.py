@@ -9,6 +9,7 @@ from typing import Any
 import pytest
 import yaml
 from observed.control_plane import ControlPlane
+from support.harness.effort import skip_unless_full
 from support.kubernetes.texts import load_document_texts
 
 from clusterproof.models.kubernetes.manifests.immutable_fields import IMMUTABLE_FIELDS
@@ -285,6 +286,7 @@ def test_the_same_updates_are_refused(api_server: ControlPlane) -> None:
         ("whole", "{rollingUpdate: {maxSurge: 1, maxUnavailable: 0}}", "{type: Recreate}", False),
     ],
 )
+@skip_unless_full()  # it tests only the server
 def test_recreate_applied_on_the_server(
     api_server: ControlPlane, name: str, old: str, new: str, is_refused: bool
 ) -> None:

@@ -16,11 +16,12 @@ from observed.installation import UNREACHABLE, Installation
 from observed.judge.events import Judge
 from observed.objects import is_ready, owner_of, path_of
 from support.harness.commands import run_command
-from support.harness.effort import all_if_full
+from support.harness.effort import all_if_full, skip_unless_full
 from support.kubernetes import builder
 from support.kubernetes.builder import ZONE, Object
 
-pytestmark = pytest.mark.slow
+# In every run, test_labels.py and scenarios/test_broken_now.py use stored answers of a control plane.
+pytestmark = [pytest.mark.slow, skip_unless_full()]
 
 ELSEWHERE, URGENT = "other", "urgent"
 SIZE = {"cpu": "4", "memory": "8Gi"}

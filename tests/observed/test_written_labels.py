@@ -16,7 +16,7 @@ from observed.judge.folders import Folder
 from observed.judge.labels import STORED_WRITTEN, Cell, Label, passes_wrongly, without_namespace
 from observed.judge.written import WRITTEN
 from support.harness.commands import run_command
-from support.harness.effort import all_if_full, only_if_full
+from support.harness.effort import all_if_full, skip_unless_full
 from support.kubernetes.builder import Object
 
 pytestmark = pytest.mark.slow
@@ -78,7 +78,7 @@ def test_no_stuck_cell_passes(name: str, tmp_path: Path) -> None:
     assert [key for key, cell in cells.items() if cell["shown"] == "UNDETERMINED"] == []
 
 
-@pytest.mark.skipif(not only_if_full(True), reason="only a full run plays them again")
+@skip_unless_full()
 @pytest.mark.skipif(bool(missing_programs(*PROGRAMS)), reason="needs the servers of Kubernetes on the PATH")
 def test_a_new_play_refutes_no_pass(tmp_path: Path) -> None:
     """A cell that hangs only in this play does not pass either, and most of those that have hung do so again."""

@@ -75,7 +75,7 @@ CASES = {
     if not any(path in paths and defect.name in names for paths, names in EXCEPTIONS.values())
 }
 IN_TURN = [name for defect, path in zip(ALL_DEFECTS, cycle(PATHS)) if (name := f"{defect.name}: {path}") in CASES]
-"""In every run, each defect gets one path. test_planted_defects.py checks all defects of the model in every run."""
+"""In every run, each defect gets one path."""
 
 
 @pytest.mark.parametrize("name", all_if_full(CASES, always=IN_TURN))

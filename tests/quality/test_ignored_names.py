@@ -9,6 +9,7 @@ from __future__ import annotations
 from functools import cache
 
 import pytest
+from support.harness.effort import all_if_full, every_fourth, skip_unless_full
 from support.kubernetes.variety import SYSTEMS
 
 from clusterproof import Bounds
@@ -21,6 +22,8 @@ from clusterproof.properties.catalogue import CATALOGUE
 from clusterproof.runtime.compiled import Compiled
 
 MAX_STATES = 10_000
+
+SEARCHED = all_if_full(SYSTEMS, always=[*every_fourth(SYSTEMS), "control plane stopped"])
 
 PROPERTIES = [judged for parts in CATALOGUE.values() for judged in parts if is_declared_to_ignore_names(judged)]
 
@@ -51,19 +54,20 @@ def looks(name: str) -> dict[str, bool]:
     return found
 
 
-@pytest.mark.parametrize("name", SYSTEMS)
+@pytest.mark.parametrize("name", SEARCHED)
 def test_names_never_matter_to_a_function_that_ignores_them(name):
     """With every evaluation compared, a declared function gives the same result under other names."""
     assert [function for function, differs in looks(name).items() if differs] == []
 
 
+@skip_unless_full()  # it needs all systems
 def test_every_declared_function_is_compared():
     """Each declared function of the model and of its properties is compared in some system."""
     actions = [action for component in COMPONENTS for action in component.actions]
     declared = {each.function.__qualname__ for each in (*actions, *PROPERTIES) if is_declared_to_ignore_names(each)}
 
     assert len(declared) > 5
-    assert declared == {function for name in SYSTEMS for function in looks(name)}
+    assert declared == {function for name in SEARCHED for function in looks(name)}
 
 
 def test_a_wrong_declaration_is_noticed(monkeypatch):

@@ -8,6 +8,7 @@ from __future__ import annotations
 import pytest
 from planted import DEFECTS
 from planted.defect import Defect, checked, healthy_verdicts, refuted, verdicts, worst
+from support.harness.effort import only_if_full
 
 from clusterproof.checker.results.verdict import Verdict
 from clusterproof.models.kubernetes.components import faults
@@ -15,7 +16,7 @@ from clusterproof.properties.catalogue import CATALOGUE
 from clusterproof.properties.restarts_in_outages import RESTARTS_IN_OUTAGES
 
 
-@pytest.mark.parametrize("defect", DEFECTS, ids=lambda defect: defect.name)
+@pytest.mark.parametrize("defect", only_if_full(*DEFECTS) or DEFECTS[1::2], ids=lambda defect: defect.name)
 def test_a_planted_defect_turns_its_properties_red(defect: Defect) -> None:
     """A defect refutes exactly the properties that it names, which are proved without it, and their blame names it."""
     healthy = healthy_verdicts(defect.system)

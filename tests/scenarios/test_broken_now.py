@@ -76,7 +76,7 @@ HEALTHY = {
 
 
 @pytest.mark.parametrize(
-    "name", all_if_full(BROKEN, always=["crashing", "pending", "never-created", "stuck-surge", "dead-node"])
+    "name", all_if_full(BROKEN, always=["crashing", "unready", "pending", "never-created", "stuck-surge", "dead-node"])
 )
 def test_nothing_is_proved_that_the_dump_contradicts(tmp_path, name):
     """The workload is UNDETERMINED and its neighbour PROVED, and its code lets the run pass."""
@@ -171,7 +171,7 @@ OWNER = {"apiVersion": "example.com/v1", "kind": "BrokerSet", "name": "broker", 
 
 
 @pytest.mark.parametrize(("needed", "owners", "code"), [(2, [], 1), (2, [OWNER], 3), (1, [OWNER], 0)])
-@pytest.mark.parametrize("owned", [operated, running])
+@pytest.mark.parametrize("owned", [operated, *only_if_full(running)])
 def test_a_budget_holds_a_drain_whoever_owns_its_pods(tmp_path, owned, needed, owners, code):
     """The drain is UNDETERMINED if an operator may relax the budget."""
     status = {"disruptionsAllowed": 2 - needed, "currentHealthy": 2, "desiredHealthy": needed, "expectedPods": 2}
@@ -204,7 +204,7 @@ def test_a_namespace_only_selects_rows(tmp_path, needed, code):
     assert (found.code, verdicts_of(found)) == (code, {"api": "PROVED"})
 
 
-@pytest.mark.parametrize("kind", ["Deployment", "DaemonSet"])
+@pytest.mark.parametrize("kind", ["Deployment", *only_if_full("DaemonSet")])
 @pytest.mark.parametrize(("port", "verdict"), [(PORT, "REFUTED"), ({}, "PROVED")])
 def test_other_pods_keep_their_host_ports(tmp_path, kind, port, verdict):
     """A pod whose owner is unknown holds the port on the only other node, and the trace replays."""

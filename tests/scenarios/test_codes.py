@@ -7,6 +7,7 @@ from pathlib import Path
 
 import pytest
 from support.harness.commands import run_on
+from support.harness.effort import only_if_full
 from support.kubernetes.builder import apart, app, as_text, budget, claim, mounts, quota, said
 from support.kubernetes.drills import drill_cells
 
@@ -155,8 +156,10 @@ def test_the_report_says_that_an_accepted_cause_may_hide_another():
     [
         (app(replicas=1), ["--fault=crash-container=1"], "single-replica"),
         (app(replicas=2), ["--fault=crash-node=1"], "same-node"),
-        (app(replicas=2), ["--event=upgrade"], "no-budget"),
-        (app(replicas=2, strategy={"type": "Recreate"}), ["--event=rollout"], "stops-first"),
+        *only_if_full(
+            (app(replicas=2), ["--event=upgrade"], "no-budget"),
+            (app(replicas=2, strategy={"type": "Recreate"}), ["--event=rollout"], "stops-first"),
+        ),
         (as_text(app(replicas=2), budget(minAvailable=1)), ["--fault=crash-container=2"], "unknown-cause"),
     ],
 )

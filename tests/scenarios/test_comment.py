@@ -117,12 +117,17 @@ FRONT = service("front", {"app": "web"})
     ("objects", "tag"),
     [
         ([workload("web", ports(80)), service("front", {"app": "wbe"})], "error[wrong-selector]"),
-        ([FRONT], "error[wrong-selector]"),
+        *only_if_full(([FRONT], "error[wrong-selector]")),
         (
             [workload("web", {**ports(81), "readinessProbe": {"tcpSocket": {"port": 81}}}), FRONT],
             "warning[never-answers]",
         ),
-        ([workload("web", ports(80), replicas=1), FRONT, scaled_object(maxReplicaCount=2)], "warning[reset-replicas]"),
+        *only_if_full(
+            (
+                [workload("web", ports(80), replicas=1), FRONT, scaled_object(maxReplicaCount=2)],
+                "warning[reset-replicas]",
+            )
+        ),
     ],
 )
 def test_a_mistake_is_the_only_news(commented: Commented, objects: list[Object], tag: str) -> None:

@@ -5,6 +5,7 @@ from __future__ import annotations
 from typing import Any
 
 import pytest
+from support.harness.effort import only_if_full
 from support.kubernetes.builder import workload
 
 from clusterproof import Bounds, Component, choose, label, process, require, weak
@@ -45,7 +46,7 @@ def crashing_healer(*, tidies_up: bool) -> Any:
 
 def test_a_crash_between_two_writes_is_found():
     """Few walks find it with each of several seeds, although most later events would hide the cordon."""
-    for seed in range(1, 5):
+    for seed in (1, *only_if_full(2, 3, 4)):
         with pytest.raises(PropertyFailed, match="REFUTED replicas-converge"):
             explore(crashing_healer(tidies_up=False), examples=30, bounds=NO_HURRY, seed=seed, database=None)
 

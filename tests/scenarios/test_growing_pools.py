@@ -4,7 +4,7 @@ from __future__ import annotations
 
 import pytest
 from support.harness.commands import Ran
-from support.harness.effort import all_if_full
+from support.harness.effort import all_if_full, only_if_full
 from support.kubernetes import dumps
 from support.kubernetes.builder import Object, apart, budget, node, thing
 from support.kubernetes.full_nodes import asking, cell_of, checked, nodes
@@ -116,7 +116,7 @@ def test_a_preempted_pod_needs_a_new_node_too() -> None:
     assert checked([asking("web", pool="fixed"), urgent], [*nodes(1, "fixed"), *pool(KARPENTER, 1)]).code != 0
 
 
-@pytest.mark.parametrize("name", ["neighbours", "anti-affinity"])
+@pytest.mark.parametrize("name", ["neighbours", *only_if_full("anti-affinity")])
 def test_explore_does_not_fail_on_the_condition(name: str) -> None:
     """That includes the scenarios in which several workers are lost."""
     assert is_conditional(checked(SHORTAGES[name], pool(KARPENTER), "--examples=20", command="explore"))

@@ -6,6 +6,7 @@ from pathlib import Path
 
 import pytest
 from support.harness.commands import run_on
+from support.harness.effort import only_if_full
 from support.kubernetes.builder import apart, app, as_text, node, webhook, workload
 
 from clusterproof.checker.cli import main
@@ -66,7 +67,7 @@ def test_the_drain_of_a_lost_worker():
 
 
 @pytest.mark.parametrize("command", ["check", EXPLORE])
-@pytest.mark.parametrize("kind", ["StatefulSet", "Deployment"])
+@pytest.mark.parametrize("kind", ["StatefulSet", *only_if_full("Deployment")])
 def test_a_daemon_set_counts_only_on_the_other_workers(command, kind, monkeypatch):
     """Its other pods are unready while their database waits, which the search finds without the simulator."""
     monkeypatch.setattr("clusterproof.checker.k8s.recovery.proving.played_alone", lambda *_: ())

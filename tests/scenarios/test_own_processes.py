@@ -11,7 +11,7 @@ from typing import Any, NewType
 
 import attrs
 import pytest
-from support.harness.effort import all_if_full
+from support.harness.effort import all_if_full, only_if_full
 from support.kubernetes.builder import app, workload
 
 from clusterproof import (
@@ -444,7 +444,7 @@ def test_mistakes_pass_nothing(is_evolved):
         check(cluster(misspelt, agent, is_evolved=is_evolved))
 
 
-@pytest.mark.parametrize("prop", [stops_empty, "service-available", "replicas-converge"])
+@pytest.mark.parametrize("prop", [stops_empty, *only_if_full("service-available"), "replicas-converge"])
 def test_the_picture_has_each_own_step_under_its_number(prop, tmp_path: Path):
     """A stored trace is drawn with all steps of the process, whatever picture it would get without them."""
 

@@ -8,6 +8,7 @@ from typing import Any
 
 import attrs
 import pytest
+from support.harness.effort import only_if_full
 from support.kubernetes.clusters import WORKER, deployment
 
 from clusterproof import Bounds, SpecError, System, choose, require
@@ -107,7 +108,7 @@ def test_wrong_calls_name_the_right_ones() -> None:
         edited(c, lambda draft: stop_node(draft, choose(draft.nodes)))
 
 
-@pytest.mark.parametrize("search", [check, explore])
+@pytest.mark.parametrize("search", [check, *only_if_full(explore)])
 @pytest.mark.parametrize("scope", LOST_WORKER, ids=["events", "faults"])
 def test_a_replaced_action_decides(search: Any, scope: dict[str, Any], tmp_path: Path) -> None:
     """A wrong controller is refuted, named and replayed, and the mended one passes."""

@@ -14,7 +14,7 @@ from pathlib import Path
 import pytest
 from scenarios import ray_nodes
 from support.harness.checkout import copy_package
-from support.harness.effort import only_if_full
+from support.harness.effort import only_if_full, skip_unless_full
 from support.kubernetes.group_manifests import AWAY_FROM, service, workload
 
 pytestmark = [
@@ -161,6 +161,7 @@ def test_time_limit(nodes, groups):
     assert "ran on the cluster" in said
 
 
+@skip_unless_full()  # Ray itself repeats the task, and test_the_cluster_is_lost kills workers in every run
 def test_a_worker_dies(groups, local):
     """If one of two workers is killed during a search, the other one repeats it."""
     with ray_nodes.started() as nodes:

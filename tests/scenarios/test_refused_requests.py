@@ -99,7 +99,9 @@ def on_either(*keys: str) -> str:
     return app("gate", pod={"affinity": {"nodeAffinity": required}})
 
 
-@pytest.mark.parametrize("hook", [DELETIONS, TAINTS], ids=["deletions", "taints"])
+@pytest.mark.parametrize(
+    "hook", [pytest.param(DELETIONS, id="deletions"), *only_if_full(pytest.param(TAINTS, id="taints"))]
+)
 def test_a_webhook_on_the_control_plane_keeps_no_pod(hook: Object) -> None:
     """Assumed workers only stand in for its nodes, so a check has a caveat, and a drill has no such error."""
     checked = run_on("check --event=worker-lost --workers=2 --try-fixes=off", ON_CONTROL_PLANE, workload(), hook)

@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 import pytest
+from support.harness.effort import all_if_full
 from support.kubernetes.clusters import CPU, autoscaler, deployment, quota
 
 from clusterproof import Bounds, Claims, Component, SpecError, claim, eventually_always, label, process, require, weak
@@ -74,7 +75,9 @@ CASES = {
 }
 
 
-@pytest.mark.parametrize("name", CASES)
+@pytest.mark.parametrize(
+    "name", all_if_full(CASES, always=["forgets its size", "keeps its size", "outgrows its quota"])
+)
 def test_reductions_change_no_verdict_of_a_scaler(name):
     """The reference engine without reductions gives the same verdicts, and these are the expected ones."""
     documents, component, refuted = CASES[name]

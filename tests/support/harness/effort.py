@@ -12,6 +12,7 @@ from collections.abc import Callable, Iterable
 from math import ceil
 from typing import Any
 
+import pytest
 from hypothesis import HealthCheck, given, seed, settings
 from hypothesis.strategies import SearchStrategy
 
@@ -42,6 +43,11 @@ def only_if_full(*cases: Any) -> tuple[Any, ...]:
 def all_if_full(cases: Iterable[Any], *, always: Iterable[Any]) -> list[Any]:
     """Return the cases that always run, and the rest of a table only if the run is full or thorough."""
     return list(dict.fromkeys((*always, *only_if_full(*cases))))
+
+
+def skip_unless_full() -> pytest.MarkDecorator:
+    """Return the mark for a costly test whose code a cheaper test guards in every run."""
+    return pytest.mark.skipif(not only_if_full(True), reason="needs `--hypothesis-profile full`")
 
 
 def every_fourth(cases: Iterable[Any]) -> list[Any]:

@@ -8,6 +8,7 @@ from typing import Any
 
 import attrs
 import pytest
+from support.harness.effort import only_if_full
 from support.kubernetes.clusters import (
     WORKER,
     autoscaler,
@@ -123,9 +124,9 @@ def test_a_pinned_test_finds_the_placement_of_its_pods(name, told_apart):
     "options",
     [
         {"faults": {"crash-node": 1}},
-        {"actions": {"delete-pod": 1}},
+        *only_if_full({"actions": {"delete-pod": 1}}),
         {"actions": {"drain": 1}, "drains": [WORKER]},
-        {"actions": {"scale": 1}, "scales": (1,)},
+        *only_if_full({"actions": {"scale": 1}, "scales": (1,)}),
     ],
     ids=str,
 )

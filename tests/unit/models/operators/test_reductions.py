@@ -4,6 +4,7 @@ import re
 
 import attrs
 import pytest
+from support.harness.effort import only_if_full
 from support.operators.checking import answers, new
 
 from clusterproof.checker.check.restriction import Restriction
@@ -228,8 +229,9 @@ def test_a_loop_that_postpones_a_step_forever_is_not_reported(kopf_system):
     ("data", "is_followed"),
     [
         ('size=spec["size"]', True),
-        ("copy=json.dumps(dict(meta))", True),
-        ("digest=zlib.crc32(json.dumps(dict(meta)).encode())", False),
+        *only_if_full(
+            ("copy=json.dumps(dict(meta))", True), ("digest=zlib.crc32(json.dumps(dict(meta)).encode())", False)
+        ),
         ('digest=spec["size"] > 2 and zlib.crc32(json.dumps(dict(meta)).encode())', False),
     ],
 )

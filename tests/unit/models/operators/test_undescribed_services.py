@@ -4,6 +4,7 @@ import contextlib
 import textwrap
 
 import pytest
+from support.harness.effort import only_if_full
 from support.operators.checking import answers, happened, new, system_of, visible_answers
 
 from clusterproof.checker.check import check_system
@@ -188,13 +189,15 @@ def test_guess_does_not_hide_a_missing_stand_in(system):
     [
         ("connect().send(b'a')", "connect().send(b'b')"),
         ("connect().commit()", "connect().commit()"),
-        ("subprocess.run(['helm'], input=b'a', check=True)", "subprocess.run(['helm'], input=b'b', check=True)"),
-        ("connect().run('CREATE')", "connect().run('INSERT', kopf_uid())"),
+        *only_if_full(
+            ("subprocess.run(['helm'], input=b'a', check=True)", "subprocess.run(['helm'], input=b'b', check=True)"),
+            ("connect().run('CREATE')", "connect().run('INSERT', kopf_uid())"),
+        ),
         (
             "requests.post(f'{URL}/login').raise_for_status()",
             "requests.post(f'{URL}/things/{kopf_uid()}').raise_for_status()",
         ),
-        ("pass", "(lambda: connect().add(name))()"),
+        *only_if_full(("pass", "(lambda: connect().add(name))()")),
     ],
 )
 def test_no_call_stands_for_another(system, first, second):
