@@ -17,7 +17,7 @@ from clusterproof.checker.k8s.events.catalogue import EVENTS
 from clusterproof.checker.k8s.overlaps import pairs
 from clusterproof.checker.reports.terminal import wait_advice
 from clusterproof.checker.repository.fixes.diffs import FIRST_STEP, NEW_RELEASE, RUNNING_RELEASE, SECOND_STEP
-from clusterproof.event_names import shown_event, shown_events
+from clusterproof.event_names import shown_events
 
 pytestmark = [pytest.mark.slow, pytest.mark.usefixtures("in_empty_folder")]
 
@@ -30,34 +30,32 @@ ZONE = "topology.kubernetes.io/zone"
 NO_SURGE = "rollingUpdate: {maxSurge: 0, maxUnavailable: 1}"
 
 
-def event_names(text: str) -> list[str]:
-    """Return the names that a report gives for --event."""
-    return re.findall(r"\(--event ([a-z-]+)\)", text)
-
-
-def test_a_drill_has_the_names_of_the_events_that_it_shows() -> None:
-    """The screen and the comment name the events of their findings, and the page names the others, too."""
+def test_a_drill_calls_its_events_as_the_option_does() -> None:
+    """The screen, the comment and the page have the name that --event takes, and no other."""
     said = run_on(f"drill --event=upgrade --event=worker-lost --event=rollout {FILES}", app(kind="StatefulSet")).screen
 
-    assert event_names(said) == event_names(Path("a.md").read_text()) != []
-    assert "node unreachable (--event worker-lost)" in said
-    assert {*event_names(Path("a.html").read_text())} == {"drain", "worker-lost", "rollout"}
+    for text in (said, Path("a.md").read_text(), Path("a.html").read_text()):
+        assert "worker-lost" in text
+        assert not re.search("node (unreachable|failure|drain)", text)
 
 
 def test_a_drill_takes_each_name_that_it_shows() -> None:
     """All events can be named, and -v then shows exactly those names."""
-    names = [shown_event(each.name) for each in EVENTS]
+    names = [each.label for each in EVENTS]
 
     ran = run_on(f"drill -v --event={' --event='.join(names)}", app())
 
-    assert (ran.code, event_names(ran.screen)) == (1, names)
+    assert ran.code == 1
+    assert f"Events: {', '.join(names)}." in " ".join(ran.screen.split())
 
 
 def test_overlaps_have_the_names_of_their_events() -> None:
     """The screen and the page have the names of the drill's events."""
     said = run_on("explore --overlaps --examples=1 --html=a.html", app()).screen
+    names = ", ".join(shown_events(pairs.EVENTS))
 
-    assert event_names(said) == event_names(Path("a.html").read_text()) == [*shown_events(pairs.EVENTS)]
+    assert names in " ".join(said.split())
+    assert names in Path("a.html").read_text()
     assert {*pairs.EVENTS} <= {each.name for each in EVENTS}
 
 

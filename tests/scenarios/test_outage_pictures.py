@@ -89,7 +89,7 @@ def test_a_trace_file_keeps_its_outage() -> None:
 def test_the_run_goes_on_until_the_service_answers(tmp_path: Path) -> None:
     """The counterexample ends at the first wait, but the picture has the whole outage."""
     outage = counterexample(tmp_path, app(replicas=1), "crash-node").outage
-    assert outage_title(outage) == "Service/web is down for 6m: node failure"
+    assert outage_title(outage) == "Service/web is down for 6m: worker-lost"
     assert [(each.seconds, each.ready) for each in outage.moments] == [(None, 1), (0, 0), (350, 0), (360, 1)]
 
 
@@ -110,7 +110,7 @@ def test_a_port_that_leads_to_a_lost_node_is_the_reason(tmp_path: Path) -> None:
 def test_an_event_that_takes_no_pod_has_a_box(tmp_path: Path) -> None:
     """A stopped control plane leaves stale routes, for as long as its repair takes."""
     outage = counterexample(tmp_path, app(replicas=1), "stop-control-plane", {"rollout": "deployment/web"}).outage
-    assert outage_title(outage) == "Service/web is down until it is repaired: rollout of web, then control plane outage"
+    assert outage_title(outage) == "Service/web is down until it is repaired: rollout of web, then control-plane-away"
     assert any("routes are not updated" in each.why for each in outage.moments)
 
 
@@ -119,7 +119,7 @@ def test_a_deleted_pod_is_in_the_lane_of_its_cause(tmp_path: Path) -> None:
     """The pod that a scale-down removes is not blamed on the crash."""
     scale = {"scale": "deployment/web", "replicas": 1}
     outage = counterexample(tmp_path, app(replicas=2), "crash-container", scale).outage
-    assert sorted(outage.events) == ["crash", "scaling of web"]
+    assert sorted(outage.events) == ["container-crash", "scaling of web"]
     assert [outage.events[each.event] for each in outage.moments if "deletes" in each.text] == ["scaling of web"]
 
 

@@ -2,7 +2,7 @@
 
 from collections.abc import Callable, Mapping, Sequence
 from enum import Enum, auto
-from typing import Any, Literal
+from typing import Literal
 
 import attrs
 
@@ -13,6 +13,7 @@ from clusterproof.checker.k8s.events.scripts import workloads
 from clusterproof.checker.k8s.events.scripts.nodes import REBOOT, START, replacement, upgrade
 from clusterproof.checker.k8s.events.scripts.workloads import apply_change
 from clusterproof.data_classes import frozen
+from clusterproof.event_names import shown_event
 from clusterproof.models.kubernetes.components import faults
 from clusterproof.models.kubernetes.setup.workloads import Workload
 
@@ -47,10 +48,8 @@ class Event:
     """One thing that may happen to a cluster."""
 
     name: str
-    """The name for programs. Print `shown_event` of it."""
+    """The name for programs. Print `label` instead."""
     kind: Kind
-    heading: tuple[str, str]
-    """Two short lines for its column."""
     says: str
     """The event in a sentence, after "when"."""
     scripts: Callable[[Site], list[Script]]
@@ -92,8 +91,8 @@ class Event:
 
     @property
     def label(self) -> str:
-        """Its heading in one line."""
-        return " ".join(self.heading).strip()
+        """The name on screens, which `--event` takes."""
+        return shown_event(self.name)
 
     @property
     def kinds(self) -> frozenset[Kind]:
@@ -110,7 +109,6 @@ EVENTS: tuple[Event, ...] = (
     Event(
         name="bad-release",
         kind=Kind.BAD_RELEASE,
-        heading=("broken", "rollout"),
         says="a new release never opens its port",
         scripts=lambda site: [workloads.release(site)],
         release="bad",
@@ -118,7 +116,6 @@ EVENTS: tuple[Event, ...] = (
     Event(
         name="rollout",
         kind=Kind.ROLLOUT,
-        heading=("", "rollout"),
         says="a rollout is restarted",
         scripts=lambda site: [workloads.release(site)],
         starts=("rollout",),
@@ -127,7 +124,6 @@ EVENTS: tuple[Event, ...] = (
     Event(
         name="container-crash",
         kind=Kind.CRASH,
-        heading=("container", "crash"),
         says="a container crashes",
         scripts=lambda _: [(workloads.CRASH,)],
         starts=("crash-container",),
@@ -136,7 +132,6 @@ EVENTS: tuple[Event, ...] = (
     Event(
         name="upgrade",
         kind=Kind.DRAIN,
-        heading=("node", "drain"),
         says="the nodes are drained and rebooted one after the other",
         scripts=lambda site: [upgrade(site)],
         starts=("drain",),
@@ -144,7 +139,6 @@ EVENTS: tuple[Event, ...] = (
     Event(
         name="worker-reboot",
         kind=Kind.REBOOT,
-        heading=("node", "reboot"),
         says="a node reboots",
         scripts=lambda _: [(REBOOT, START)],
         strikes="worker",
@@ -153,7 +147,6 @@ EVENTS: tuple[Event, ...] = (
     Event(
         name="worker-lost",
         kind=Kind.WORKER_LOSS,
-        heading=("node", "unreachable"),
         says="a node is lost",
         scripts=lambda _: [(_LOSE,)],
         starts=("crash-node", "reboot-node"),
@@ -163,7 +156,6 @@ EVENTS: tuple[Event, ...] = (
     Event(
         name="zone-lost",
         kind=Kind.ZONE_LOSS,
-        heading=("zone", "lost"),
         says="a zone is lost",
         scripts=lambda site: [tuple(map(_LOSE.on, z)) for z in map(site.struck, zones_of(site.nodes).values()) if z],
         starts=("crash-zone",),
@@ -173,7 +165,6 @@ EVENTS: tuple[Event, ...] = (
     Event(
         name="worker-lost-after-upgrade",
         kind=Kind.WORKER_LOSS,
-        heading=("node lost", "after drain"),
         says="a node is lost right after the nodes were drained",
         scripts=lambda _: [(_LOSE,)],
         strikes="worker",
@@ -182,7 +173,6 @@ EVENTS: tuple[Event, ...] = (
     Event(
         name="control-plane-away",
         kind=Kind.CONTROL_PLANE,
-        heading=("control", "plane"),
         says="the control plane is away for 10 minutes",
         scripts=lambda _: [(_STOP, attrs.evolve(_START, after_seconds=CONTROL_PLANE_SECONDS))],
         starts=("stop-control-plane",),
@@ -190,7 +180,6 @@ EVENTS: tuple[Event, ...] = (
     Event(
         name="node-replacement",
         kind=Kind.DRAIN,
-        heading=("node", "replacement"),
         says="the nodes are replaced by new ones",
         scripts=lambda site: [script] if (script := replacement(site)) else [],
         compared_with=("upgrade",),
@@ -200,7 +189,6 @@ EVENTS: tuple[Event, ...] = (
     Event(
         name="upgrade-during-bad-release",
         kind=Kind.DRAIN,
-        heading=("drain with", "bad images"),
         says="the nodes are drained while no new pod can start",
         scripts=lambda site: [(_BREAK, *(replacement(site) or upgrade(site)))],
         compared_with=("upgrade", "bad-release"),
@@ -212,7 +200,6 @@ EVENTS: tuple[Event, ...] = (
     Event(
         name="scale-down",
         kind=Kind.SCALE_DOWN,
-        heading=("scale", "down"),
         says="an autoscaler removes a pod",
         scripts=lambda site: [script] if (script := workloads.scale_down(site)) else [],
         compared_with=("rollout", "upgrade"),
@@ -221,7 +208,6 @@ EVENTS: tuple[Event, ...] = (
     Event(
         name="registry-away",
         kind=Kind.REGISTRY,
-        heading=("registry", "away"),
         says="containers crash one after the other while the registry is away",
         scripts=lambda site: [workloads.without_registry(site)],
         compared_with=("container-crash",),
@@ -231,7 +217,6 @@ EVENTS: tuple[Event, ...] = (
     Event(
         name="all-pods-restart",
         kind=Kind.RESTART,
-        heading=("all pods", "restart"),
         says="all pods are lost at once",
         scripts=lambda site: [tuple(workloads.restart_of_all(site))],
         starts=(LOSE_ALL_PODS,),
@@ -245,7 +230,6 @@ EVENTS: tuple[Event, ...] = (
 CHANGE = Event(
     name="change",
     kind=Kind.ROLLOUT,
-    heading=("applying", "the change"),
     says="the change is applied",
     scripts=apply_change,
     release="good",
@@ -270,10 +254,10 @@ def with_place(events: Sequence[Event], nodes: Sequence[str], zone: str, zones: 
     worker = " or ".join(nodes) or f"a node of {zone}"
     named = f"{' and '.join(nodes)} {'are' if nodes[1:] else 'is'} drained and rebooted"
     drained = named if nodes else f"the nodes of {zone} are drained and rebooted in turn"
-    changes: Mapping[str, Mapping[str, Any]] = {
-        "upgrade": {"says": drained, "heading": ("node" if nodes else "zone", "drain")},
-        "worker-reboot": {"says": f"{worker} reboots"},
-        "worker-lost": {"says": f"{worker} is lost"},
-        "zone-lost": {"says": f"{zone} is lost"},
+    says = {
+        "upgrade": drained,
+        "worker-reboot": f"{worker} reboots",
+        "worker-lost": f"{worker} is lost",
+        "zone-lost": f"{zone} is lost",
     }
-    return [attrs.evolve(each, **changes.get(each.name, {})) for each in events]
+    return [attrs.evolve(each, says=says.get(each.name, each.says)) for each in events]

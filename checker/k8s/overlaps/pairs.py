@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from collections.abc import Mapping, Sequence
+from collections.abc import Sequence
 from itertools import combinations
 
 import attrs
@@ -23,15 +23,8 @@ NODE_FAILURE = "worker-lost"
 CRASH = "container-crash"
 CONTROL_PLANE = "control-plane-away"
 
-SHOWN_AS: Mapping[str, str] = {
-    ROLLOUT: "rollout",
-    DRAIN: "drain",
-    NODE_FAILURE: "node failure",
-    CRASH: "crash",
-    CONTROL_PLANE: "control plane outage",
-}
-"""Each event as the reports and the JSON of overlaps call it. The planned ones come first."""
-EVENTS = tuple(SHOWN_AS)
+EVENTS = (ROLLOUT, DRAIN, NODE_FAILURE, CRASH, CONTROL_PLANE)
+"""The planned ones come first."""
 
 Pair = tuple[str, str]
 

@@ -11,10 +11,8 @@ from clusterproof.checker.reports.diagnostics.diagnostic import (
     Diagnostic,
     block_lines,
     brief_lines,
-    events_text,
     lines_of_others,
     markdown_block,
-    named_events,
 )
 from clusterproof.checker.reports.terminal.layout import Terminal
 from clusterproof.data_classes import frozen
@@ -95,8 +93,6 @@ class Summary:
             brief.append(f"and {len(rest)} more; -v shows all")
         if brief:
             lines += ["", *brief]
-        if events := events_text(named_events(self.diagnostics[:blocks], self.diagnostics[blocks:count])):
-            lines += ["", *terminal.row("", events, 0)]
         return [*lines, ""] if lines else []
 
     def markdown(self) -> str:
@@ -112,9 +108,8 @@ class Summary:
             f"- **{each.label}** {_inline(each.text)}" + (f"<br/>{_inline(each.advice)}" if each.advice else "")
             for each in _first_items([*brief, *self.items], MAX_ITEMS - len(blocks), "more")
         ]
-        events = _inline(events_text(named_events(self.diagnostics[:MAX_BLOCKS])))
         ending = map(_inline, (*map(": ".join, self.passages), self.footer))
-        return "\n\n".join(filter(None, (top, *blocks, "\n".join(items), events, *ending))) + "\n"
+        return "\n\n".join(filter(None, (top, *blocks, "\n".join(items), *ending))) + "\n"
 
 
 def _first_items(items: Sequence[Item], count: int, more: str) -> list[Item]:

@@ -3,7 +3,7 @@
 Its texts are the user's, unescaped. Only the functions here make them safe to print.
 """
 
-from collections.abc import Iterable, Iterator
+from collections.abc import Iterator
 from enum import Enum
 from typing import Any
 
@@ -14,7 +14,6 @@ from clusterproof.checker.render.fixes import FIX
 from clusterproof.checker.reports.terminal.layout import FOR_THE_REST, Terminal, wrapped
 from clusterproof.checker.results.diff import Diff
 from clusterproof.data_classes import frozen
-from clusterproof.event_names import shown_event
 from clusterproof.wording import listed
 
 GUTTER = 5
@@ -44,8 +43,6 @@ class Impact:
     without_fix: str
     with_fix: str = ""
     """Empty unless a trial has shown it."""
-    name: str = ""
-    """The name that `--event` takes for the event; empty if it has none."""
 
     def __str__(self) -> str:
         return f"{self.event}: {self.without_fix}" + (f" (with fix: {self.with_fix})" if self.with_fix else "")
@@ -103,24 +100,6 @@ class Diagnostic:
         details = [{"label": label, "text": text} for label, text in self.details]
         place = self.place or None
         return {"level": self.level.value, "code": self.code, "title": self.title, "place": place, "details": details}
-
-
-def with_options(events: Iterable[tuple[str, str]]) -> str:
-    """Events as a report calls them, each with the option that names it. events: pairs of a label and a name."""
-    return ", ".join(f"{label} (--event {shown_event(name)})" for label, name in dict.fromkeys(events) if name)
-
-
-def events_text(events: Iterable[tuple[str, str]]) -> str:
-    """The same as a line of its own; empty if no event has a name."""
-    text = with_options(events)
-    return text and f"Events: {text}."
-
-
-def named_events(blocks: Iterable[Diagnostic], briefs: Iterable[Diagnostic] = ()) -> list[tuple[str, str]]:
-    """The label and the name of each event that some diagnostics show. The brief form has at most the worst one."""
-    effects = [effect for each in blocks for effect in each.effects]
-    effects += (each.effects[-1] for each in briefs if each.effects and not each.also)
-    return [(each.event, each.name) for each in effects]
 
 
 def block_lines(

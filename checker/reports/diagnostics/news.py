@@ -18,6 +18,7 @@ from clusterproof.checker.reports.diagnostics.diagnostic import Diagnostic, Flaw
 from clusterproof.checker.request.errors import UsageError
 from clusterproof.checker.results.diff import Diff, DiffLine, Mark
 from clusterproof.data_classes import frozen
+from clusterproof.event_names import shown_event
 
 NO_ANSWER, NOT_READ, REFUSED = "no-answer", "not-read", "refused"
 """The codes of the diagnostics for missing answers."""
@@ -87,8 +88,10 @@ def _diagnostic(item: Reader) -> Diagnostic:
 
 
 def _impact(item: Reader) -> Impact:
-    name = item.text("name") if "name" in item else ""
-    return Impact(item.text("event"), item.text("without_fix"), item.text("with_fix"), name)
+    """Some stored files call an event by other words, and have its name under a key of its own."""
+    event, name = item.text("event"), shown_event(item.text("name")) if "name" in item else ""
+    label = event if name in ("", event) else f"{event} ({name})"
+    return Impact(label, item.text("without_fix"), item.text("with_fix"))
 
 
 def _diff(item: Reader) -> Diff:

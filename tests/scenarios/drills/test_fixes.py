@@ -429,7 +429,7 @@ def test_second_pods_that_take_the_capacity_of_a_neighbour() -> None:
 
     assert "readiness-probe" in found.kinds("changes")
     assert ("second-pod" in found.kinds("changes"), "second-pod" in found.kinds("questions")) == (False, True)
-    assert "together, db gets worse (node unreachable)" in found.said
+    assert "together, db gets worse (worker-lost)" in found.said
 
 
 @pytest.mark.slow

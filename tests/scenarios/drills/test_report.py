@@ -207,8 +207,8 @@ def test_a_result_is_that_of_the_diff_beside_it() -> None:
 
     asked, allowed = (drill("upgrade worker-lost", *objects, options=each).said for each in ("", "--twice=web"))
 
-    assert "+ maxUnavailable: 1 node drain never ends with fix: down" in asked
-    assert "+ replicas: 2 node drain never ends with fix: stays up" in allowed
+    assert "+ maxUnavailable: 1 drain never ends with fix: down" in asked
+    assert "+ replicas: 2 drain never ends with fix: stays up" in allowed
 
 
 @pytest.mark.slow

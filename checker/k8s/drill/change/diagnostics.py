@@ -103,7 +103,7 @@ def of_applying(answer: Answer, found: ChangeResult) -> Diagnostic:
     for cause in diagnostics_of(found.ordinary, same) if same else ():
         with_fix = "".join(each.with_fix for each in cause.effects[-1:])
         details = tuple(each for each in cause.details if each[0] != "reason" or each[1] not in answer.text)
-        effects = (Impact("this change", answer.text, with_fix, answer.name),)
+        effects = (Impact("this change", answer.text, with_fix),)
         keys = tuple(_with_defects(each, found.ordinary) for each in cause.keys)
         return attrs.evolve(cause, level=level, effects=effects, details=details, keys=keys)
     is_dead = answer.seconds == FOREVER and not answer.is_stuck  # if it has lost its pods, a check says so

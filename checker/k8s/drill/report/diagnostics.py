@@ -165,8 +165,8 @@ class Describer:
         without_fix = effect_text(harm.outcome, is_exact=is_exact)
         if harm.cause.code == "leader-failover":
             without_fix = f"assumed to take {duration(harm.outcome.seconds)}"
-        label = "assumed zone lost" if is_invented(harm, result) else event.label
-        return Impact(label, without_fix, with_fix, event.name)
+        label = f"assumed {event.label}" if is_invented(harm, result) else event.label
+        return Impact(label, without_fix, with_fix)
 
     def _reasons(self, finding: Finding, *, is_full: bool) -> Iterator[Detail]:
         """What the simulated cluster says, and the assumptions that the outage rests on."""

@@ -26,7 +26,6 @@ from clusterproof.checker.reports.diagnostics.change_diffs import diff_lines, sn
 from clusterproof.checker.reports.files.cluster_run import picture_state
 from clusterproof.checker.request.command_lines import command_of
 from clusterproof.checker.request.request import Request
-from clusterproof.event_names import shown_event
 from clusterproof.wording import capitalized, paragraph, some_of
 
 _COLOURS: Mapping[Level, Colour] = {
@@ -99,7 +98,7 @@ def _story(result: DrillResult, name: str, row: ServiceResult, event: Event, ask
         title=outage_text(name, event, outcome.facts[0]),
         frames=frames,
         facts=tuple((heading, (text,)) for heading, text in facts if text),
-        replay=command_of(asked, "drill", "--event", shown_event(event.name), "-v"),
+        replay=command_of(asked, "drill", "--event", event.label, "-v"),
         shown=len(frames) - 1 if outcome.grade is Grade.UNFINISHED else frames.index(max(frames, key=_badness)),
     )
 
@@ -114,7 +113,6 @@ def _table(result: DrillResult, drawn: ServiceMap, stories: Stories) -> Table:
     """A row for each box of the map, the worst first, and a column for each of its events."""
     names = short_names(result.by_name)
     working = [row for row in result.all_rows if row.broken is None]
-    headings = {event.name: "\n".join(event.heading) for event in result.events}
 
     def row_of(box: Box) -> Iterator[Cell]:
         yield from (Cell(text=box.label), Cell(text=box.pods))
@@ -128,13 +126,12 @@ def _table(result: DrillResult, drawn: ServiceMap, stories: Stories) -> Table:
         headings=(
             "Address or Service" if result.entry_points else "Service",
             "pods",
-            *(headings[each.name] for each in drawn.events),
+            *(each.label for each in drawn.events),
         ),
         rows=tuple(tuple(row_of(box)) for box in sorted(drawn.boxes, key=order, reverse=True)),
         legend=(
             " ".join(drawn.notes),
             *harmless_events(working, result.events, names),
-            diagnostic.events_text((each.label, each.name) for each in drawn.events),
             *dependency_lines(result, names),
         ),
     )
@@ -146,7 +143,6 @@ def _card(entry: Entry, describer: Describer, stories: Stories) -> Card:
     facts = [
         ("Where", () if first.diffs else (first.place,)),
         ("Effects", tuple(map(str, first.effects))),
-        ("Events", (diagnostic.with_options(diagnostic.named_events([first])),)),
         *((label.capitalize(), (text,)) for label, text in first.details),
         ("Other workloads", (*(f"{e.title} ({e.place})" for e in others), *(each.title for each in first.also))),
     ]

@@ -26,7 +26,6 @@ from clusterproof.checker.reports.diagnostics.diagnostic import Diagnostic, Leve
 from clusterproof.checker.request.omissions import unread_count
 from clusterproof.checker.results.codes import Rank
 from clusterproof.data_classes import frozen
-from clusterproof.event_names import shown_event
 from clusterproof.groups import grouped
 from clusterproof.wording import counted
 
@@ -140,7 +139,7 @@ def outcome_text(result: DrillResult, entries: Sequence[Entry]) -> str:
 def _simulated(result: DrillResult, entries: Sequence[Entry]) -> str:
     """What the simulations have found. It denies outages only as far as it has answers."""
     if result.is_idle:
-        names = ", ".join(shown_event(each.name) for each in result.events)
+        names = ", ".join(each.label for each in result.events)
         return f"Nothing was simulated, because this cannot happen here: {names}."
     levels = Counter(each.level for entry in entries for each in entry.findings)
     levels.update(each.diagnostic.level for each in entries if not each.findings)

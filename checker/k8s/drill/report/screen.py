@@ -31,9 +31,7 @@ from clusterproof.checker.reports.diagnostics.diagnostic import (
     Level,
     block_lines,
     brief_lines,
-    events_text,
     lines_of_others,
-    named_events,
 )
 from clusterproof.checker.reports.terminal.layout import PLAIN_WIDTH, Terminal, wrapped
 from clusterproof.checker.request.omissions import choices, fixtures
@@ -144,14 +142,12 @@ class Screen:
                 sections[-1] += brief_lines(entry.diagnostic, terminal, limit, 0 if entry.is_brief else extra)
         if hidden := [each.diagnostic.code for each in self._entries if each not in shown]:
             sections[-1] += wrapped(f"More in -v: {listed(dict.fromkeys(hidden), 8)}", terminal.width, limit)
-        briefs = (each.diagnostic for each in shown if each not in blocks)
-        events = wrapped(events_text(named_events(blocks.values(), briefs)), terminal.width)
         context: list[str] = []
         for text in self.context:
             lines = wrapped(text, terminal.width, 2 * limit)
             context += lines if len(context) + len(lines) <= MAX_CONTEXT_LINES * scale else []
         ending = wrapped(f"{self._outcome} {self._hint}", terminal.width, limit)
-        return [*sections, [*(terminal.paint(each, "dim") for each in (*events, *context)), *ending]]
+        return [*sections, [*(terminal.paint(each, "dim") for each in context), *ending]]
 
     @cached_property
     def _outcome(self) -> str:
@@ -197,7 +193,7 @@ def full_text(result: DrillResult, terminal: Terminal, about: Collection[str] = 
     rows = [row for row in result.all_rows if row.broken is None and (not about or row.name in about)]
     table = table_of(rows, result.events, names)
     below = [" ".join(legend(rows, table.cells)), " ".join(harmless_events(rows, result.events, names))]
-    below.append(events_text((each.label, each.name) for each in result.events))
+    below.append(f"Events: {', '.join(each.label for each in result.events)}." if result.events else "")
     groups = joined(each for each in notes_on(result, about) if each.severity not in LEVELS and not each.accepted)
     assumed = [f"{sentences(*with_namespaces(each, result.namesakes))} [{each[0].rule}]" for each in groups]
     diagnostics = [each for entry in entries for each in full_diagnostics(entry, describer)]

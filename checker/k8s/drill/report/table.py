@@ -49,9 +49,9 @@ def table_of(rows: Sequence[ServiceResult], events: Sequence[Event], names: Mapp
         return row.is_address, sorted((row.outcomes[each.name].badness for each in columns), reverse=True)
 
     rows = sorted(rows, key=order, reverse=True)
-    pods = _column(("", "pods"), ("1/node" if row.pods is None else str(row.pods) for row in rows))
-    others = [_column(event.heading, (cell(row.outcomes[event.name]) for row in rows)) for event in columns]
-    labels = ["", "", *(names[row.name] for row in rows)]
+    pods = _column("pods", ("1/node" if row.pods is None else str(row.pods) for row in rows))
+    others = [_column(event.label, (cell(row.outcomes[event.name]) for row in rows)) for event in columns]
+    labels = ["", *(names[row.name] for row in rows)]
     width, blocks = min(max(map(len, labels)), MAX_LABEL), [pods]
     for column in others:
         if width + len(blocks[-1][0] + column[0]) > WIDTH:
@@ -68,7 +68,7 @@ def table_of(rows: Sequence[ServiceResult], events: Sequence[Event], names: Mapp
     )
 
 
-def _column(heading: Sequence[str], cells: Iterable[str]) -> list[str]:
-    texts = [*heading, *cells]
+def _column(heading: str, cells: Iterable[str]) -> list[str]:
+    texts = [heading, *cells]
     width = max(map(len, texts))
     return [" " * GAP + each.ljust(width) for each in texts]

@@ -7,16 +7,16 @@ from collections.abc import Iterable, Iterator, Mapping, Sequence
 from clusterproof.checker.k8s.cluster.nodes.workers import workers_of
 from clusterproof.checker.k8s.drill.model.outcome import FOREVER
 from clusterproof.checker.k8s.overlaps.fixes import GATE, VERSION_WITH_GATE
-from clusterproof.checker.k8s.overlaps.pairs import EVENTS, SHOWN_AS, Pair, is_planned
+from clusterproof.checker.k8s.overlaps.pairs import EVENTS, Pair, is_planned
 from clusterproof.checker.k8s.overlaps.proofs import workers_of_proof
 from clusterproof.checker.k8s.overlaps.result import Finding, Harm, Obstacle, TriedFix
 from clusterproof.checker.k8s.overlaps.run import OverlapPlan, OverlapResult
 from clusterproof.checker.k8s.overlaps.sweep import Window, is_replicated
-from clusterproof.checker.reports.diagnostics.diagnostic import with_options
 from clusterproof.checker.repository.fixes.diffs import diffs_of
 from clusterproof.checker.request.hidden_fields import overriding
 from clusterproof.checker.results.diff import Diff
 from clusterproof.checker.results.verdict import Verdict
+from clusterproof.event_names import shown_event, shown_events
 from clusterproof.groups import grouped
 from clusterproof.models.kubernetes.explain.catalogue.fix import Fix
 from clusterproof.wording import counted, duration, limited, listed, series
@@ -37,13 +37,18 @@ OBSTACLES: Mapping[Obstacle, str] = {
 _ORDINALS = {2: "second", 3: "third", 4: "fourth", 5: "fifth"}
 
 
+def _named(event: str) -> str:
+    """The name of an event in a sentence. Only the names of the planned events are nouns."""
+    return f"a {shown_event(event)}" if is_planned(event) else shown_event(event)
+
+
 def any_of(events: Iterable[str]) -> str:
-    """Such as `a drain or a crash`."""
-    return series((f"a {SHOWN_AS[each]}" for each in events), "or")
+    """Such as `a drain or container-crash`."""
+    return series(map(_named, events), "or")
 
 
 def pairs_text(pairs: Iterable[Pair]) -> str:
-    """Such as `a rollout meets a node failure or a crash`."""
+    """Such as `a rollout meets worker-lost or container-crash`."""
     partners = grouped(sorted(pairs, key=lambda pair: [*map(EVENTS.index, pair)]))
     firsts = grouped((tuple(others), first) for first, others in partners.items())
     return ", or ".join(f"{any_of(own)} meets {any_of(others)}" for others, own in firsts.items())
@@ -63,7 +68,7 @@ def window_lines(windows: Sequence[Window]) -> list[str]:
 
 def _when(window: Window) -> str:
     first = window.order[0]
-    start = f"a {SHOWN_AS[first]} starts" if is_planned(first) else f"a {SHOWN_AS[first]}"
+    start = f"{_named(first)} starts" if is_planned(first) else _named(first)
     begins = window.waits[0].begins
     ends = window.waits[-1].ends
     if ends == FOREVER:
@@ -206,7 +211,7 @@ def scope_rows(result: OverlapResult) -> Iterator[Row]:
         "scope",
         [f"{workers}, Kubernetes {cluster.topology.kubernetes_version}, {start}; each application with its needs"],
     )
-    yield "events", [with_options((SHOWN_AS[each], each) for each in result.plan.events)]
+    yield "events", [", ".join(shown_events(result.plan.events))]
     runs = counted(sum(each.runs for each in result.applications), "run")
     random_runs = counted(sum(each.random_runs for each in result.applications), "random run")
     yield "searched", [f"{runs}, and {random_runs} for races (--seed {result.effort.seed})"]

@@ -150,7 +150,7 @@ def test_a_fix_without_an_answer_in_the_whole_cluster(report, monkeypatch) -> No
 
     assert found["changes"] == []
     assert {each["question"].partition("together, ")[2] for each in found["questions"]} == {
-        "web has no answer (container crash)."
+        "web has no answer (container-crash)."
     }
 
 

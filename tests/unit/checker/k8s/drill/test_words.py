@@ -132,7 +132,7 @@ def test_a_missing_answer_forbids_no_outage() -> None:
     """It is an error of its own."""
     text = screen({"web": {"upgrade": Outcome(unknown=Reason(Why.RESTLESS))}})
 
-    assert ("error[no-answer]: web (node drain)" in text, "no outage" in text) == (True, False)
+    assert ("error[no-answer]: web (drain)" in text, "no outage" in text) == (True, False)
 
 
 def test_a_code_means_one_thing() -> None:
