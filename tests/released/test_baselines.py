@@ -58,6 +58,12 @@ COMMANDS = {
     "0.10.0/baselines/frozen.json": f"{CHECK} -f manifests/frozen.yaml --event rollout {OUTAGE} {ANSWERS}",
     "0.10.0/baselines/guessed.json": f"{PROVE} manifests/stock.yaml --event rollout",
     "0.10.0/baselines/kept.json": f"{PROVE} manifests/single.yaml manifests/gate.yaml --event worker-lost --workers 2",
+    "0.11.0/baselines/argo.json": f"{PROVE} manifests/argo.yaml --event rollout",
+    "0.11.0/baselines/claim.json": f"{PROVE} manifests/claim.yaml {CRASH}",
+    "0.11.0/baselines/deadlock.json": f"{CHECK} programs/locks.py:system",
+    "0.11.0/baselines/environments.json": f"{PROVE} environments/clusterproof.yaml",
+    "0.11.0/baselines/fields.json": f"{CHECK} programs/own.py:leased",
+    "0.11.0/baselines/webhook.json": f"{PROVE} manifests/single.yaml manifests/webhook.yaml {CRASH}",
 }
 """For each baseline, a command that finds what it lists."""
 NEW_FINDINGS = {

@@ -58,6 +58,8 @@ RUNS = {
     "0.10.0/initialised/clusterproof.yaml": {CHECK: {0}},
     "0.10.0/model.yaml": {CHECK: {1}},
     "0.10.0/placements/rollout-by-the-user/check.yaml": {f"{CHECK} -f placements/rollout-by-the-user/app.yaml": {1}},
+    "0.11.0/environments/clusterproof.yaml": {CHECK: {1}, f"{CHECK} --environment extended": {0}},
+    "0.11.0/initialised/clusterproof.yaml": {f"{CHECK} --event drain": {0}},
 }
 """For each file, some commands in which it stands for `{}`, with the exit codes that are right."""
 

@@ -1,6 +1,6 @@
 """The names, flags, settings, codes and keys that the manual of a release lists are still there.
 
-The lists in `interface/` were generated from that release.
+The lists in `interface/` were generated from that release. After 0.10.0, they have only what a release has added.
 """
 
 from __future__ import annotations
@@ -13,7 +13,7 @@ from functools import reduce
 import pytest
 from released.answers import paths_in
 from released.as_a_user import clusterproof, missing_flags, read_yaml
-from released.stored import WITH_PROGRAMS, lines_of
+from released.stored import FOLDER, WITH_PROGRAMS, lines_of
 
 pytestmark = [pytest.mark.slow, pytest.mark.as_shipped]
 
@@ -30,7 +30,10 @@ UPGRADE_STEPS = {"0.10.0-no-events": "--fault crash-container=1"}
 GONE_KEYS = {"0.10.0-no-events": ("unrecovered", "diagnostics[]", "properties[].limits")}
 """The beginnings of the keys with which that command warned of an event, which the default question now fails for."""
 
-each_release = pytest.mark.parametrize("release", WITH_PROGRAMS)
+
+def releases_with(name):
+    """Return the releases that have added to a list."""
+    return [each for each in WITH_PROGRAMS if (FOLDER / each / f"interface/{name}.txt").exists()]
 
 
 def listed(release, name):
@@ -59,7 +62,7 @@ def assert_takes(name, words):
         assert old.startswith("/") or (old.rstrip("="), new.POSITIONAL_OR_KEYWORD) == (new.name, new.kind), old
 
 
-@each_release
+@pytest.mark.parametrize("release", releases_with("names"))
 def test_each_name_takes_its_parameters(release):
     """That holds for functions, classes and their methods."""
     failures = {}
@@ -74,7 +77,7 @@ def test_each_name_takes_its_parameters(release):
     assert failures == {}
 
 
-@each_release
+@pytest.mark.parametrize("release", releases_with("flags"))
 def test_each_command_lists_its_flags(release):
     """The help of a command has an entry for each."""
     missing = {
@@ -85,7 +88,7 @@ def test_each_command_lists_its_flags(release):
     assert {command: flags for command, flags in missing.items() if flags} == {}
 
 
-@each_release
+@pytest.mark.parametrize("release", releases_with("choices"))
 def test_each_flag_takes_its_choices(release):
     """The options before `--help` are parsed, and nothing runs."""
     for line in lines_of(f"{release}/interface/choices.txt"):
@@ -98,7 +101,7 @@ def test_each_flag_takes_its_choices(release):
         assert clusterproof(words.format("no-such-choice")).code == 2, line
 
 
-@each_release
+@pytest.mark.parametrize("release", releases_with("listed"))
 def test_each_fault_property_action_and_setting_is_listed(release):
     """`clusterproof list` begins a line with each."""
     known = re.findall(r"^  (\S+)", clusterproof("list").out, re.MULTILINE)
@@ -106,7 +109,7 @@ def test_each_fault_property_action_and_setting_is_listed(release):
     assert {name for names in listed(release, "listed").values() for name in names} - {*known} <= UNLISTED
 
 
-@each_release
+@pytest.mark.parametrize("release", releases_with("check-keys"))
 def test_the_schema_has_each_key_of_check_files(release):
     """That includes the keys of a drill and of a source."""
     top = json.loads(clusterproof("schema").out)["properties"]
@@ -117,7 +120,7 @@ def test_the_schema_has_each_key_of_check_files(release):
         assert {*keys} - {*known[place]} == set()
 
 
-@each_release
+@pytest.mark.parametrize("release", releases_with("codes"))
 def test_each_code_can_be_explained(release):
     """They are the codes of diagnostics, caveats and conclusions."""
     codes = [each for each in listed(release, "codes") if each not in GONE_CODES]
@@ -125,7 +128,7 @@ def test_each_code_can_be_explained(release):
     assert clusterproof(" --explain ".join(["prove", *codes])).code == 0
 
 
-@each_release
+@pytest.mark.parametrize("release", releases_with("action"))
 def test_the_action_and_the_hooks_keep_their_names(release, checkout):
     """No input of the action is required, and those that decide what runs keep their defaults."""
     action, names = read_yaml(checkout.root / "action.yml"), listed(release, "action")
@@ -140,7 +143,7 @@ def test_the_action_and_the_hooks_keep_their_names(release, checkout):
 
 def commands_with_keys():
     """Yield each command of the lists of JSON keys, with its exit code and the paths of its keys."""
-    for release in WITH_PROGRAMS:
+    for release in releases_with("json-keys"):
         for part in "\n".join(lines_of(f"{release}/interface/json-keys.txt")).split("\n\n"):
             name, command, *paths = part.splitlines()
             code, words = command.split(" ", 1)

@@ -37,6 +37,17 @@ ONLY_IF_FULL = {
     "0.10.0/manual/guides-model-your-controller",
     "0.10.0/manual/guides-search-at-random",
     "0.10.0/manual/guides-test-in-pytest",
+    "0.11.0/manual/examples-application",
+    "0.11.0/manual/examples-descheduler",
+    "0.11.0/manual/examples-hello-server",
+    "0.11.0/manual/examples-maintenance",
+    "0.11.0/manual/guides-check-pull-requests",
+    "0.11.0/manual/guides-model-your-controller",
+    "0.11.0/manual/guides-search-at-random",
+    "0.11.0/manual/guides-test-in-pytest",
+    "0.11.0/manual/readme",
+    "0.11.0/manual/reference-verdicts",
+    "0.11.0/manual/tutorials-check-your-manifests",
 }
 """The costly pages whose kinds of programs an ordinary run also meets on another page, or in another module."""
 FOUND_A_FLAW = re.compile(r"REFUTED|OUTAGE|PropertyFailed|Mismatch|AssertionError")

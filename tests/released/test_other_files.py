@@ -37,11 +37,13 @@ DRAINS = {
     "0.3.0/dumps/without-budgets.json": {"n3": 3},
     "0.4.0/dumps/saved.json": {"n1": 0, "n1 --fail-on waits": 3, "n5 --fail-on waits": 0},
     "0.4.0/dumps/without-budgets.json": {"n3": 3},
+    "0.11.0/dumps/masked.json": {"n1": 1, "n2": 0},
 }
-"""For each dump that `--save-dump` wrote from a real API server, the exit codes of some drains.
+"""For each dump that `--save-dump` wrote, the exit codes of some drains.
 
 In 0.3.0, n1 has one of the two pods of web, n2 the only pod of cart, n3 a pod whose budget allows no eviction, and n4
 a pod with a finalizer. In 0.4.0, both pods of web are on n1, their budget lets one go at a time, and n5 is empty.
+Both are of a real API server. In 0.11.0, a stub of kubectl has listed one pod on n1, with credentials in its variables.
 """
 
 

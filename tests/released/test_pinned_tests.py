@@ -27,6 +27,7 @@ NUMBERS = {
     "0.8.0": 10,
     "0.9.0": 8,
     "0.10.0": 14,
+    "0.11.0": 6,
 }
 """The number of pinned tests of each release. Some files have several."""
 PLUGINS = {"0.1.0": ALL_PLUGINS, "0.2.0": NO_PLUGIN}
@@ -94,6 +95,14 @@ MENDS = {
     "0.10.0/placements/loss-of-a-set": [(edit, "placements/loss-of-a-set/app.yaml", *THIRD_REPLICA)],
     "0.10.0/placements/rollout-among-clerks": [(edit, "placements/rollout-among-clerks/app.yaml", *OLD_POD_FIRST)],
     "0.10.0/placements/rollout-by-the-user": [(edit, "placements/rollout-by-the-user/app.yaml", *OLD_POD_FIRST)],
+    "0.11.0/tests/pinned": [
+        (edit, "programs/own.py", *MENDED),
+        (edit, "programs/locks.py", *MENDED),
+        (edit, "manifests/argo.yaml", 'pods: "1"', 'pods: "2"'),
+        (edit, "manifests/claim.yaml", "5Gi", "1Gi"),
+        (edit, "environments/staging/budget.yaml", *ALLOWS_ONE),
+    ],
+    "0.11.0/tests/pinned/test_replicas_converge_deployment_crowd.py": [(edit, "manifests/many.yaml", "450m", "300m")],
 }
 """The edits that mend a test, or those of a folder that have no entry of their own."""
 ALWAYS_MENDED = (
@@ -104,6 +113,7 @@ ALWAYS_MENDED = (
     "0.7.0/tests/pinned",
     "0.10.0/tests/pinned",
     "0.10.0/placements/drain-in-zones",
+    "0.11.0/tests/pinned",
 )
 """A mended test searches to the end, so an ordinary run takes only some for each kind of input."""
 

@@ -1,0 +1,2 @@
+manifests: k8s/web.yaml
+scope: {deployment/web.replicas: 3, workers: 2}
