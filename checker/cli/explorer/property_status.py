@@ -110,6 +110,8 @@ class StatusMonitor:
     def _liveness(self, instance: PropertyInstance, visits: Sequence[Visit]) -> PropertyStatus | None:
         """Evaluate liveness or deadlock. It is broken if stopping here, or repeating a loop, is a violation."""
         found = self._endless(instance, visits)
+        if found is None and instance.is_incidental:  # the default rule for deadlocks can only refute
+            return None
         endless = visits[-1:] if found is None or found.loop_from is None else visits[found.loop_from :]
         judgements = [self.memo.judge(instance, each.row) for each in endless]
         claims = [made for each in judgements for made, _ in each.claims]

@@ -42,8 +42,8 @@ class Session:
         compiled = Compiled(system)
         chosen = [each for each in system.properties if not self.subject.named or each.name in self.subject.named]
         properties = [instance for prop in chosen for instance in compiled.property_instances(prop)]
-        if system.deadlock == "forbidden":
-            properties.append(PropertyInstance(prop=NO_DEADLOCK))
+        if system.deadlock == "forbidden" or system.forbids_circular_waits:
+            properties.append(PropertyInstance(prop=NO_DEADLOCK, is_incidental=system.forbids_circular_waits))
         self.visits = Visits(compiled)
         self.monitor = StatusMonitor(self.visits.memo, properties)
 

@@ -65,6 +65,33 @@ def quiet(s: Plant) -> Claims:
 system = System(Plant(), components=[pump], properties=[quiet], budgets={stall: unbounded})
 """
 
+LOCKS = """
+from clusterproof import Claims, System, always, claim, label, process, require, state
+
+
+@state
+class Locks:
+    held: frozenset[str] = frozenset()
+
+
+@process(ids=["ab", "ORDER"])
+async def thread(s: Locks, names: str) -> None:
+    await label("first")
+    require(names[0] not in s.held)
+    s.held |= {names[0]}
+    await label("second")
+    require(names[1] not in s.held)
+    s.held -= {names[0]}
+
+
+@always
+def few(s: Locks) -> Claims:
+    yield claim(len(s.held) <= 2, "two locks are held at most")
+
+
+system = System(Locks(), components=[thread], properties=[few])
+"""
+
 
 class User:
     """Does what the buttons of the page do."""
@@ -233,6 +260,20 @@ def test_each_broken_property_gets_a_trace(command: Command) -> None:
         told = used(command, each["replay"]).out
         assert ("the claim is broken again" in told, "shortest" in told) == (True, False)
         used(command, each["pin"])
+
+
+@pytest.mark.usefixtures("in_empty_folder")
+@pytest.mark.parametrize(("order", "title"), [("ba", "REFUTED no-deadlock"), ("cd", "RUN that breaks nothing")])
+def test_processes_that_wait_for_each_other_get_a_trace(order: str, title: str, command: Command) -> None:
+    """The default rule for deadlocks refutes a run as it refutes a check, and is listed only then."""
+    Path(f"{order}.py").write_text(LOCKS.replace("ORDER", order))
+    user = User(f"{order}.py:system").take("first", "ab").take("first", order)
+
+    (saved,) = user.save()
+
+    listed = [each["name"] for each in user.view["properties"]]
+    assert ("no-deadlock" in listed) == (order == "ba")
+    assert used(command, saved["replay"]).out.startswith(title)
 
 
 @pytest.mark.usefixtures("bridge")
