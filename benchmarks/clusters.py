@@ -1,77 +1,88 @@
-"""Measure the manual's table of clusters: `prove` and `drill` on charts and dumps. See README.md next to this file."""
+"""The tables of clusters. Each function yields a heading, and then its rows."""
 
 from __future__ import annotations
 
-import argparse
 import lzma
 import statistics
-import tempfile
-from collections.abc import Iterator
-from contextlib import chdir
+from collections import Counter
+from collections.abc import Iterator, Sequence
 from pathlib import Path
 
-import capacity
-from drill import drilled
-from measuring import Measured, stay_on_one_core
-from platform_checks import Check, Checked, at_once
-from platforms import PROGRAM
-from varied_dumps import DUMPS
+import product
+from measuring import AN_HOUR, Measured, TooSlowError
+from page import Row, mebibytes, seconds
+
+HERE = Path(__file__).resolve().parent
+COSTS = ("CPU seconds", "peak MiB")
+FAULTS = ("crash-container", "stop-control-plane", "kill-process", "crash-node", "reboot-node", "partition-node")
+TWO_FAULTS_SECONDS = 15
 
 
-def proved(path: Path, *options: str) -> Checked:
-    """Measure `prove` with its default questions."""
-    (done,) = at_once(Check(PROGRAM, path, options, event=None, command="prove"))
-    if not done.cells:
-        raise SystemExit(f"{path} has given no cell: {done.errors}")
-    return done
+def charts(scratch: Path, files: Sequence[Path]) -> Iterator[Row]:
+    """Prove each rendered chart alone."""
+    yield "chart", *COSTS
+    runs = {file.stem: product.prove(scratch, str(file))[0] for file in files}
+    median_seconds = statistics.median(done.cpu_seconds for done in runs.values())
+    median_mib = statistics.median(done.peak_mib for done in runs.values())
+    yield f"the median of {len(runs)}", seconds(median_seconds), mebibytes(median_mib)
+    name, slowest = max(runs.items(), key=lambda run: run[1].cpu_seconds)
+    yield f"the slowest, `{name}`", *_costs(slowest)
 
 
-def unpacked(name: str) -> Path:
-    """Write a dump of dumps/ into the current folder."""
-    Path(name).write_bytes(lzma.decompress((DUMPS / f"{name}.xz").read_bytes()))
-    return Path(name)
+def replicas(scratch: Path) -> Iterator[Row]:
+    """Prove one Deployment with more and more replicas."""
+    yield "input", "replicas", "results", *COSTS
+    for count in (5, 20, 50):
+        yield (
+            "`web.yaml`",
+            str(count),
+            *_proved(scratch, str(HERE / "web.yaml"), f"--set=deployment/web.replicas={count}"),
+        )
+    yield "`hello-server`", "12", *_proved(scratch, "hello-server", "--set=deployment/hello-server.replicas=12")
 
 
-def row(title: str, done: Measured) -> str:
-    """A line of the table."""
-    return f"| {title} | {done.cpu_seconds:.1f} | {done.peak_mib:.0f} |"
+def proofs(scratch: Path, boutique: Path) -> Iterator[Row]:
+    """Prove an application, a cluster snapshot and an operator."""
+    yield "input", "results", *COSTS
+    yield "Online Boutique", *_proved(scratch, "-f", str(boutique))
+    snapshot = _unpacked(scratch, "pods-300.yaml")
+    yield "100 workloads, with `--bound states=20000`", *_proved(scratch, "-f", snapshot, "--bound=states=20000")
+    yield "the operator `database`", *_proved(scratch, "clusterproof.models.operators.examples.systems:database")
 
 
-def rows_of_charts(charts: list[Path]) -> Iterator[str]:
-    """The median and the slowest of the charts, each of which is checked alone."""
-    found = {each.stem: proved(each) for each in charts}
-    seconds = statistics.median(each.cpu_seconds for each in found.values())
-    mib = statistics.median(each.peak_mib for each in found.values())
-    yield f"| prove: the median of {len(found)} charts | {seconds:.1f} | {mib:.0f} |"
-    slowest = max(found, key=lambda name: found[name].cpu_seconds)
-    yield row(f"prove: the slowest chart, {slowest}", found[slowest])
+def drills(scratch: Path, boutique: Path) -> Iterator[Row]:
+    """Drill an application and two cluster snapshots."""
+    yield "input", *COSTS
+    yield "Online Boutique", *_costs(product.drill(scratch, "-f", str(boutique)))
+    yield "100 workloads", *_costs(product.drill(scratch, "-f", _unpacked(scratch, "pods-300.yaml")))
+    large = _unpacked(scratch, "pods-3000.yaml")
+    yield "3,000 pods, with `--drain` of one node", *_costs(product.drill(scratch, "-f", large, "--drain=w-3"))
 
 
-def rows_of_dumps() -> Iterator[str]:
-    """The proofs and the drills of the two generated dumps."""
-    small, large = unpacked("pods-300.yaml"), unpacked("pods-3000.yaml")
-    yield row("prove --bound states=20000: 300 pods", proved(small, "--bound", "states=20000"))
-    answer = capacity.run(capacity.END_AT_THE_ANSWER + capacity.CHECK, "prove", str(large), *capacity.OPTIONS)
-    assert answer.exit_code == 0, answer.errors
-    yield row("prove, until its answer about capacity: 3,000 pods", answer)
-    yield row("drill: 300 pods", drilled(str(PROGRAM), ["-f", str(small)]))
-    yield row("drill --drain: 3,000 pods", drilled(str(PROGRAM), ["-f", str(large), "--drain", "w-3"]))
+def faults(scratch: Path) -> Iterator[Row]:
+    """Prove hello-server under a node failure and each kind of second fault."""
+    yield "second fault", "results", *COSTS
+    for fault in FAULTS:
+        words = ("hello-server", "--event=worker-lost", f"--fault={fault}=1")
+        try:
+            yield f"`{fault}`", *_proved(scratch, *words, cpu_seconds=TWO_FAULTS_SECONDS)
+        except TooSlowError:
+            yield f"`{fault}`", "no answer", f"over {TWO_FAULTS_SECONDS}", ""
 
 
-def main() -> None:
-    """Print each check when it ends, and then the table."""
-    parser = argparse.ArgumentParser(description=__doc__)
-    parser.add_argument("charts", nargs="+", type=Path, help="rendered charts")
-    parser.add_argument("--boutique", type=Path, required=True, metavar="PATH", help="the manifests of Online Boutique")
-    options = parser.parse_args()
-    charts, boutique = [each.absolute() for each in options.charts], options.boutique.absolute()
-    stay_on_one_core()
-    with tempfile.TemporaryDirectory() as scratch, chdir(scratch):
-        proved(Path("hello-server"))  # fills the caches of compiled code
-        rows = [*rows_of_charts(charts), row("drill: Online Boutique", drilled(str(PROGRAM), ["-f", str(boutique)]))]
-        rows += rows_of_dumps()
-    print("| what | CPU seconds | peak MiB |", "|---|---:|---:|", *rows, sep="\n")
+def _proved(scratch: Path, *words: str, cpu_seconds: int = AN_HOUR) -> Row:
+    """Return the results of the workloads as the screen shows them, or else the exit code, and then the costs."""
+    done, report = product.prove(scratch, *words, cpu_seconds=cpu_seconds)
+    shown = Counter(cell["shown"] for cell in report.get("cells", ()))
+    results = ", ".join(f"{count} `{word}`" for word, count in shown.most_common()) or f"exit code {done.exit_code}"
+    return results, *_costs(done)
 
 
-if __name__ == "__main__":
-    main()
+def _costs(done: Measured) -> Row:
+    return seconds(done.cpu_seconds), mebibytes(done.peak_mib)
+
+
+def _unpacked(scratch: Path, name: str) -> str:
+    """Write a snapshot of dumps/ into the folder in which the commands run, and return its name."""
+    (scratch / name).write_bytes(lzma.decompress((HERE / "dumps" / f"{name}.xz").read_bytes()))
+    return name

@@ -1,4 +1,4 @@
-"""Measure a whole process: CPU seconds, wall seconds and peak memory."""
+"""Measure a whole process: its CPU seconds and its peak memory."""
 
 from __future__ import annotations
 
@@ -9,14 +9,13 @@ import resource
 import signal
 import subprocess
 import tempfile
-import threading
 import time
-from collections.abc import Iterator, Sequence
-from contextlib import contextmanager
+from collections.abc import Sequence
 from pathlib import Path
 
 from attrs import frozen
 
+AN_HOUR = 3600
 POLL_SECONDS = 0.002
 TICK_ERROR = 1.2
 """The kernel applies a limit on CPU time by counting ticks. On a busy machine, it may overcount by this factor."""
@@ -32,7 +31,6 @@ class Measured:
 
     cpu_seconds: float
     """User and system time."""
-    wall_seconds: float
     peak_mib: float
     """The largest resident memory."""
     exit_code: int
@@ -40,57 +38,24 @@ class Measured:
     errors: str
 
 
-def stay_on_one_core() -> None:
-    """Keep this process and its children on one core, if the system supports this."""
-    if hasattr(os, "sched_setaffinity"):
-        os.sched_setaffinity(0, {max(os.sched_getaffinity(0))})
-
-
-@contextmanager
-def on_cores(count: int) -> Iterator[None]:
-    """Keep the threads and processes that start inside the block on some cores, if the system supports this."""
-    if not hasattr(os, "sched_setaffinity"):
-        yield
-        return
-    allowed = os.sched_getaffinity(0)
-    os.sched_setaffinity(0, sorted(allowed)[-count:])
-    try:
-        yield
-    finally:
-        os.sched_setaffinity(0, allowed)
-
-
-def measured(command: Sequence[str], *, seconds: float, directory: Path | None = None) -> Measured:
-    """Run a command to its end and measure it; raise TooSlowError if it takes longer than `seconds` of wall time."""
+def measured(command: Sequence[str], directory: Path, *, cpu_seconds: int = AN_HOUR) -> Measured:
+    """Run a command to its end and measure it; raise TooSlowError if it needs more CPU seconds than allowed."""
+    limited = ["sh", "-c", f'ulimit -t {cpu_seconds} && exec "$@"', "sh", *command]
     with tempfile.TemporaryFile("w+") as output, tempfile.TemporaryFile("w+") as errors:
-        began = time.perf_counter()
-        process = subprocess.Popen(command, stdout=output, stderr=errors, cwd=directory)
-        clock = threading.Timer(seconds, process.kill)
-        clock.start()
+        process = subprocess.Popen(limited, stdout=output, stderr=errors, cwd=directory)
         usage, peak_mib = _ended(process)
-        wall_seconds = time.perf_counter() - began
-        clock.cancel()
-        if wall_seconds > seconds and process.returncode == -signal.SIGKILL:
-            raise TooSlowError(f"over {seconds:g} s")
+        taken = usage.ru_utime + usage.ru_stime
+        if process.returncode in (-signal.SIGKILL, -signal.SIGXCPU) and taken > cpu_seconds / TICK_ERROR - 1:
+            raise TooSlowError(f"over {cpu_seconds} s")
         output.seek(0)
         errors.seek(0)
         return Measured(
-            cpu_seconds=usage.ru_utime + usage.ru_stime,
-            wall_seconds=wall_seconds,
+            cpu_seconds=taken,
             peak_mib=peak_mib,
             exit_code=process.returncode,
             output=output.read(),
             errors=errors.read(),
         )
-
-
-def measured_within(command: Sequence[str], *, cpu_seconds: int, directory: Path | None = None) -> Measured:
-    """Like `measured`, with a limit on CPU seconds, which other programs on the machine do not use up."""
-    limited = ["sh", "-c", f'ulimit -t {cpu_seconds} && exec "$@"', "sh", *command]
-    done = measured(limited, seconds=20 * cpu_seconds, directory=directory)
-    if done.exit_code in (-signal.SIGKILL, -signal.SIGXCPU) and done.cpu_seconds > cpu_seconds / TICK_ERROR - 1:
-        raise TooSlowError(f"over {cpu_seconds}")
-    return done
 
 
 def _ended(process: subprocess.Popen[bytes]) -> tuple[resource.struct_rusage, float]:

@@ -142,7 +142,7 @@ def _cluster_invariant(r: int, p: int, n: int, cap: int) -> str:
 
 
 def lease_lock(workers: int, leases: int, batch: int, restarts: int) -> str:
-    """Return the correct lease lock. Tokens are unique, so the updates are an array by token; 0 stands for none."""
+    """Return the lease lock. Tokens are unique, so the updates are an array by token; 0 stands for none."""
     tokens = leases + restarts * batch + 1
     declarations = [
         f"byte token[{workers}], fetched[{workers}], updates[{tokens + 1}];  /* fetched: the count plus 1 */",

@@ -1,70 +1,39 @@
-"""Spin's breadth-first and depth-first searches: a verifier is generated and compiled for each system, then run."""
+"""Run Spin's breadth-first search on a system of promela.py."""
 
 from __future__ import annotations
 
+import math
 import re
 import shutil
 from pathlib import Path
 
 import promela
-from anchors import Anchor
-from counts import Counts, WrongCountsError
-from measuring import measured
+from measuring import Measured, measured
+from specifications import Specification
 
-COMPILER = ("gcc", "-O3", "-w")
-DEFINES = ("-DSAFETY", "-DNOREDUCE", "-DMEMLIM=16000")
+COMPILE = ("gcc", "-O3", "-w", "-DBFS", "-DSAFETY", "-DNOREDUCE", "-DMEMLIM=16000", "-o", "pan", "pan.c")
 """Only safety, without partial-order reduction, which costs time and cannot reduce a single process."""
 
-EIGHT_DIGITS, ALL_DIGITS = "%9.8g", "%9.15g"
-"""How a verifier prints its counts, rounded from 100,000,000 on, and how it prints them here."""
+
+def is_installed() -> bool:
+    """Return whether Spin and the compiler of its verifiers are there."""
+    return all(shutil.which(program) for program in ("spin", "gcc"))
 
 
-def why_unavailable() -> str:
-    """Return why Spin cannot run here, or an empty text if it can."""
-    missing = [program for program in ("spin", "gcc") if shutil.which(program) is None]
-    return f"no {' and no '.join(missing)}" if missing else ""
+def has(specification: Specification) -> bool:
+    """Return whether a specification is written in Promela too."""
+    return hasattr(promela, specification.name)
 
 
-def built(anchor: Anchor, directory: Path, *defines: str) -> float:
-    """Generate and compile the verifier of a system, and return the CPU seconds that this took."""
-    parameters = anchor.parameters
-    text: str = getattr(promela, anchor.function)(**parameters)
-    (directory / "system.pml").write_text(text)
-    taken = _done(["spin", "-a", "system.pml"], directory)
-    verifier = directory / "pan.c"
-    verifier.write_text(verifier.read_text().replace(EIGHT_DIGITS, ALL_DIGITS))
-    return taken + _done([*COMPILER, *DEFINES, *defines, "-o", "pan", "pan.c"], directory)
-
-
-def _done(command: list[str], directory: Path) -> float:
-    done = measured(command, seconds=300, directory=directory)
-    if done.exit_code != 0:
-        raise SystemExit(f"{' '.join(command)}: {done.output}{done.errors}")
-    return done.cpu_seconds
-
-
-def breadth_first(anchor: Anchor, directory: Path) -> tuple[list[str], float]:
-    """Return the command for breadth-first search, with a table for all states, and the seconds to compile it."""
-    return [str(directory / "pan"), f"-w{anchor.table_bits}"], built(anchor, directory, "-DBFS")
-
-
-def on_cores(anchor: Anchor, directory: Path, cores: int) -> list[str]:
-    """Return the command for Spin's breadth-first search on several cores, after compiling it."""
-    built(anchor, directory, "-DBFS_PAR")
-    return [str(directory / "pan"), f"-u{cores}", f"-w{anchor.table_bits}"]
-
-
-def depth_first(anchor: Anchor, directory: Path) -> tuple[list[str], float]:
-    """Return the command for depth-first search, whose stack fits the longest path, and the seconds to compile it."""
-    command = [str(directory / "pan"), f"-w{anchor.table_bits}", f"-m{anchor.depth_first_steps}"]
-    return command, built(anchor, directory)
-
-
-def counted(output: str, _: Anchor) -> Counts:
-    """Return the counts of a verifier, without the transition that Spin counts into the initial state."""
-    states, transitions = (
-        re.search(rf"^ *([0-9]+) {what}", output, re.MULTILINE) for what in ("states, stored", "transitions")
-    )
-    if states is None or transitions is None or "errors: 0" not in output or "error:" in output:
-        raise WrongCountsError(output)
-    return Counts(states=int(states[1]), generated=int(transitions[1]) - 1)
+def searched(specification: Specification, scratch: Path, cpu_seconds: int) -> tuple[Measured, int]:
+    """Return the resources and the states of the search, without compiling its verifier. Raises TooSlowError."""
+    (scratch / "system.pml").write_text(getattr(promela, specification.name)(**specification.parameters))
+    for command in (("spin", "-a", "system.pml"), COMPILE):
+        if (done := measured(command, scratch)).exit_code:
+            raise SystemExit(done.output + done.errors)
+    table_bits = math.ceil(math.log2(specification.states))  # a bucket for each state
+    done = measured(["./pan", f"-w{table_bits}", "-E"], scratch, cpu_seconds=cpu_seconds)  # -E: a run may end anywhere
+    states = re.search(r"^ *([0-9]+) states, stored", done.output, re.MULTILINE)
+    if states is None or "errors: 0" not in done.output or "error:" in done.output:
+        raise SystemExit(done.output + done.errors)
+    return done, int(states[1])

@@ -1,32 +1,34 @@
-"""Runs TLC with one worker on the specifications in tla/."""
+"""Run TLC with one worker on a specification in tla/."""
 
 from __future__ import annotations
 
 import re
 import shutil
-from collections.abc import Mapping
 from pathlib import Path
 
-from measuring import Measured, measured_within
+from measuring import Measured, measured
+from specifications import Specification
 
 FOLDER = Path(__file__).with_name("tla")
-INVARIANT = "INIT Init NEXT Next INVARIANT Invariant"
 
 
-def searched(
-    jar: Path, name: str, parameters: Mapping[str, int], scratch: Path, seconds: int, checks: str = INVARIANT
-) -> tuple[Measured, int]:
-    """Return the resources and the states of TLC for the model with this name. Raises TooSlowError.
+def has(specification: Specification) -> bool:
+    """Return whether a specification is written in TLA+ too."""
+    return (FOLDER / f"{_in_camel_case(specification.name)}.tla").exists()
 
-    checks: the configuration of TLC, without the parameters.
-    """
-    module = _in_camel_case(name)
-    constants = " ".join(f"{_in_camel_case(key)}={value}" for key, value in parameters.items())
+
+def searched(jar: Path, specification: Specification, scratch: Path, cpu_seconds: int) -> tuple[Measured, int]:
+    """Return the resources and the states of TLC. Raises TooSlowError."""
+    module = _in_camel_case(specification.name)
+    constants = " ".join(f"{_in_camel_case(name)}={number}" for name, number in specification.parameters.items())
     shutil.copy(FOLDER / f"{module}.tla", scratch)
-    (scratch / f"{module}.cfg").write_text(f"{checks} CONSTANTS {constants}\n")
-    java = ["java", "-XX:+UseParallelGC", "-cp", str(jar.resolve()), "tlc2.TLC"]
+    (scratch / f"{module}.cfg").write_text(f"{specification.configuration} CONSTANTS {constants}\n")
+    # Without this file in its home, TLC looks for a server that collects statistics.
+    (scratch / ".tlaplus").mkdir(exist_ok=True)
+    (scratch / ".tlaplus" / "esc.txt").write_text("NO_STATISTICS\n")
+    java = ["java", "-XX:+UseParallelGC", f"-Duser.home={scratch}", f"-Djava.io.tmpdir={scratch}", "-cp", str(jar)]
     options = ["-deadlock", "-cleanup", "-workers", "1", "-lncheck", "final"]
-    done = measured_within([*java, *options, module], cpu_seconds=seconds, directory=scratch)
+    done = measured([*java, "tlc2.TLC", *options, module], scratch, cpu_seconds=cpu_seconds)
     if "No error has been found" not in done.output:
         raise SystemExit(done.output + done.errors)
     return done, int(re.findall(r"(\d+) distinct states found, 0 states left", done.output)[-1])

@@ -1,4 +1,4 @@
-"""The systems as functions on packed tuples, for minicheck and plain_search.py.
+"""The systems as functions on packed tuples, for plain_search.py.
 
 Sets are bit masks, so a successor takes only a few operations on small integers.
 """
@@ -203,7 +203,7 @@ def machine_steps(state: State, machine: int, *, can_crash: bool) -> list[Succes
 
 
 def bank(accounts: int, coins: int) -> TupleSystem:
-    """Return the bank of hard_models/."""
+    """Return the bank of systems/."""
 
     def successors(state: State) -> list[Successor]:
         (held,) = state
@@ -226,7 +226,7 @@ def bank(accounts: int, coins: int) -> TupleSystem:
 
 
 def shared_log(writers: int, entries: int) -> TupleSystem:
-    """Return the shared log of hard_models/."""
+    """Return the shared log of systems/."""
 
     def successors(state: State) -> list[Successor]:
         appended, log = state
@@ -240,7 +240,7 @@ def shared_log(writers: int, entries: int) -> TupleSystem:
 
 
 def lease_lock(workers: int, leases: int, batch: int, restarts: int) -> TupleSystem:
-    """Return the correct lease lock of hard_models/. A token of 0 and a fetched count of -1 stand for none."""
+    """Return the lease lock of systems/. A token of 0 and a fetched count of -1 stand for none."""
 
     def successors(state: State) -> list[Successor]:
         tokens, fetched, server, updates, store = state
@@ -279,7 +279,7 @@ def lease_lock(workers: int, leases: int, batch: int, restarts: int) -> TupleSys
 
 
 def replicated_log(terms: int, entries: int, in_flight: int) -> TupleSystem:
-    """Return the replicated log of hard_models/. A message is (kind, sender, to, term, log or length)."""
+    """Return the replicated log of systems/. A message is (kind, sender, to, term, log or length)."""
 
     def successors(state: State) -> list[Successor]:
         servers, sent, losses, duplicates = state
@@ -322,7 +322,7 @@ def _received(servers: State, sent: State, message: State) -> tuple[State, State
 
 
 def sessions(clients: int, requests: int, in_flight: int) -> TupleSystem:
-    """Return the sessions of hard_models/. A message is its kind and two values."""
+    """Return the sessions of systems/. A message is its kind and two values."""
 
     def successors(state: State) -> list[Successor]:
         answered, primary, backup, safe, sent = state

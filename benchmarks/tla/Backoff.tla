@@ -1,5 +1,5 @@
 ---- MODULE Backoff ----
-\* The same states as rungs/backoff.py. A timer that is off is -1.
+\* The same states as systems/backoff.py. A timer that is off is -1.
 EXTENDS Integers
 CONSTANT Size
 VARIABLES phase, crashes, nextAt

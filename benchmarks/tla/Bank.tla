@@ -1,5 +1,5 @@
 ---- MODULE Bank ----
-\* The same states as hard_models/bank.py.
+\* The same states as systems/bank.py.
 EXTENDS Naturals
 CONSTANTS Accounts, Coins
 VARIABLE coins

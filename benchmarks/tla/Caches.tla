@@ -1,5 +1,5 @@
 ---- MODULE Caches ----
-\* The same states as rungs/caches.py. Ids are four model values.
+\* The same states as systems/caches.py. Ids are four model values.
 EXTENDS Naturals, TLC
 CONSTANTS Size, Ids
 VARIABLES mode, copy, memory

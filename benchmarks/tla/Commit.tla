@@ -1,5 +1,5 @@
 ---- MODULE Commit ----
-\* The same states as rungs/commit.py. A message is its kind and the site that is not the leader.
+\* The same states as systems/commit.py. A message is its kind and the site that is not the leader.
 EXTENDS Naturals, Bags
 CONSTANT Size
 VARIABLES phase, agreed, decision, sent, losses, copies

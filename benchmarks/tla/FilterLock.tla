@@ -1,5 +1,5 @@
 ---- MODULE FilterLock ----
-\* The same states as rungs/filter_lock.py. The variables of the loops are 0 outside of them.
+\* The same states as systems/filter_lock.py. The variables of the loops are 0 outside of them.
 EXTENDS Naturals, FiniteSets
 CONSTANT Size
 VARIABLES level, last, pc, wanted, other

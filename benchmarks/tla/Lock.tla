@@ -1,5 +1,5 @@
 ---- MODULE Lock ----
-\* The same states as rungs/lock.py.
+\* The same states as systems/lock.py.
 EXTENDS Naturals
 CONSTANT Size
 VARIABLES at, locked

@@ -1,5 +1,5 @@
 ---- MODULE Orders ----
-\* The same states as rungs/orders.py. A worker has one possible step, and so one deadline. A timer that is off is -1.
+\* The same states as systems/orders.py. A worker has one possible step, and so one deadline. A timer that is off is -1.
 EXTENDS Integers
 CONSTANT Size
 VARIABLES at, late, deadline

@@ -1,5 +1,5 @@
 ---- MODULE ReplicatedLog ----
-\* The same states as hard_models/replicated_log.py.
+\* The same states as systems/replicated_log.py.
 EXTENDS Naturals, Sequences, Bags
 CONSTANTS Terms, Entries, InFlight
 VARIABLES servers, sent, losses, duplicates

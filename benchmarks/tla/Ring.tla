@@ -1,5 +1,5 @@
 ---- MODULE Ring ----
-\* The same states as rungs/ring.py.
+\* The same states as systems/ring.py.
 EXTENDS Naturals
 CONSTANT Size
 VARIABLES at, token

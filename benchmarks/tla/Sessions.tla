@@ -1,5 +1,5 @@
 ---- MODULE Sessions ----
-\* The same states as hard_models/sessions.py.
+\* The same states as systems/sessions.py.
 EXTENDS Naturals, Sequences, FiniteSets
 CONSTANTS Clients, Requests, InFlight
 VARIABLES answered, primary, backup, safe, sent

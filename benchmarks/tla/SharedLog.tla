@@ -1,5 +1,5 @@
 ---- MODULE SharedLog ----
-\* The same states as hard_models/shared_log.py.
+\* The same states as systems/shared_log.py.
 EXTENDS Naturals, Sequences
 CONSTANTS Writers, Entries
 VARIABLES appended, entries

@@ -1,5 +1,5 @@
 ---- MODULE Versions ----
-\* The same states as rungs/versions.py. Versions are replaced by their ranks. None is -1.
+\* The same states as systems/versions.py. Versions are replaced by their ranks. None is -1.
 EXTENDS Integers, FiniteSets
 CONSTANT Size
 VARIABLES value, version, key, seen, held

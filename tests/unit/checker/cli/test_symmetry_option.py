@@ -53,7 +53,7 @@ def test_what_is_no_switch(command):
 @pytest.mark.slow
 def test_auto_gives_up_merging_that_costs_more_than_it_saves(checkout, command):
     """If the tests for symmetry take many calls, a small system is searched in full, and `--strict` still passes."""
-    target = f"{checkout.root / 'benchmarks' / 'rungs' / 'caches.py'}:system"
+    target = f"{checkout.root / 'benchmarks' / 'systems' / 'caches.py'}:system"
     shown = command("check", target, "--set", "size=2", "--strict")
 
     assert shown.code == 0

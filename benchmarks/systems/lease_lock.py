@@ -1,7 +1,6 @@
 """Workers increment a counter under a lease with fencing tokens.
 
-The lock server reserves tokens on its disk in batches. With `reuses`, it issues the last reserved token again after a
-restart, which loses an update only if the restart comes just when a batch is used up.
+The lock server reserves tokens on its disk in batches.
 Source for fencing tokens: M. Kleppmann, "How to do distributed locking" (2016).
 """
 
@@ -52,7 +51,7 @@ def every_update_counts(site: Site) -> Claims:
     yield claim(site.count == site.stored, "the count is the number of stored updates")
 
 
-def system(workers: int = 3, leases: int = 6, batch: int = 2, restarts: int = 1, reuses: bool = False) -> System[Site]:
+def system(workers: int = 3, leases: int = 6, batch: int = 2, restarts: int = 1) -> System[Site]:
     """Return a site with this many workers, which get this many leases in all."""
     worker, server, store = Component("worker", each=WorkerId), Component("server"), Component("store")
 
@@ -90,7 +89,7 @@ def system(workers: int = 3, leases: int = 6, batch: int = 2, restarts: int = 1,
     @server.fault
     def restart(site: Site) -> None:
         site.tenant = None
-        site.upcoming = site.reserved + (0 if reuses else 1)
+        site.upcoming = site.reserved + 1
         site.reserved += batch
 
     @store.action
