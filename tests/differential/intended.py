@@ -205,6 +205,11 @@ INTENDED = (
         lambda found: found.only_check_fails and found.check_codes <= found.drill_codes,
     ),
     Difference(
+        "both fail for the mistake, and check also refutes a Job that a quota keeps from being created at all",
+        "refused-job",
+        lambda found: found.only_check_fails and "refused-job" in found.drill_notes("error", "mistake"),
+    ),
+    Difference(
         "check also puts all pods of a webhook on one worker, where the drill spreads them and warns",
         "vital-webhook",
         lambda found: found.only_check_fails and "vital-webhook" in found.drill_notes("warning"),
