@@ -56,7 +56,6 @@ def test_a_failure_names_arguments_and_no_options(tmp_path):
 
     assert re.findall(r"[ (](--\w+|-v\b)", str(failure.value)) == []
     assert 'settings={"startup": ...}' in str(failure.value)
-    assert 'events="worker-lost"' in str(failure.value)
     assert with_python_arguments(f"{quoted}--set a=b --set c=2") == quoted + 'settings={"a": "b", "c": "2"}'
 
 

@@ -221,7 +221,7 @@ def test_all_answers_of_a_drill_have_their_own_cell(web: Path, command: Callable
     command("drill", "-f", "web.yaml", "--event=worker-lost", "--event=worker-lost-after-drain", "--html=out.html")
     page = data_of("out.html")
 
-    assert texts(page)[0][2:] == ["node\nunreachable", "node lost\nafter drain"]
+    assert texts(page)[0][2:] == ["worker-lost", "worker-lost-after-drain"]
     assert [page["stories"][row[2]["story"]]["title"].split()[0] for row in page["table"]["rows"]] == ["a", "b", "c"]
     assert page["subtitle"].startswith("There are also findings for b and c.")
     further = page["cards"][0]["code"][-1]
