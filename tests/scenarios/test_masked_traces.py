@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import io
 import json
 from pathlib import Path
 
@@ -22,8 +23,6 @@ from clusterproof.models.kubernetes.explain.catalogue.fix import pod_fix
 pytestmark = pytest.mark.usefixtures("in_empty_folder")
 
 MASK = "masked-credential-1"
-STANDARD_INPUT = "clusterproof.models.kubernetes.manifests.files._standard_input"
-"""It reads only once in a process, so a new `sys.stdin` would leave the input of an earlier test in place."""
 QUESTION = "--property=service-available", "--fault=crash-container=1", "--workers=1", "--cores=1", "--out=out"
 
 
@@ -47,7 +46,7 @@ def traces() -> list[Path]:
 def test_only_embedded_manifests_make_a_file_private(source: str, monkeypatch: pytest.MonkeyPatch) -> None:
     """Either trace replays, also with the dependency that the masked script names."""
     Path("shop.yaml").write_text(shop())
-    monkeypatch.setattr(STANDARD_INPUT, shop().encode)
+    monkeypatch.setattr("sys.stdin", io.TextIOWrapper(io.BytesIO(shop().encode())))
 
     run_command("check", "-f", source, *QUESTION, "--try-fixes=off", "--set=dependencies=on", "--html=out/page.html")
 
@@ -63,7 +62,7 @@ def test_an_applied_file_gets_the_same_masks(password: str, monkeypatch: pytest.
     """The replay has a rollout exactly if the check had one."""
     Path("later.yaml").write_text(shop(password, replicas=2))
     Path("check.yaml").write_text("actions: [{apply: later.yaml}]")
-    monkeypatch.setattr(STANDARD_INPUT, shop().encode)
+    monkeypatch.setattr("sys.stdin", io.TextIOWrapper(io.BytesIO(shop().encode())))
 
     run_command("check", "check.yaml", "-f", "-", *QUESTION, "--try-fixes=off")
 
