@@ -12,8 +12,6 @@ import pytest
 from support.harness.commands import Ran, run_command, run_on
 from support.kubernetes.builder import Object, app, as_text, autoscaler, job, thing, workload
 
-from clusterproof.models.kubernetes.manifests import files
-
 pytestmark = [pytest.mark.slow, pytest.mark.usefixtures("in_empty_folder")]
 needs_pipes = pytest.mark.skipif(sys.platform == "win32", reason="needs the pipes of POSIX")
 
@@ -38,9 +36,7 @@ def pipe(monkeypatch: pytest.MonkeyPatch) -> Iterator[Callable[..., str]]:
                 sink.close()
             return f"/dev/fd/{reading}"
 
-        files._standard_input.cache_clear()
         yield send
-    files._standard_input.cache_clear()
 
 
 @needs_pipes
