@@ -70,7 +70,7 @@ def test_a_finding_is_shown_on_its_line(repository: Path, capsys: pytest.Capture
 
     assert code == 1
     assert captured.err == (
-        "::error file=k8s/cart.yaml,line=5,title=cart has 1 replica::container crash: down for 10s "
+        "::error file=k8s/cart.yaml,line=5,title=cart has 1 replica::container-crash: down for 10s "
         "(with fix: stays up). Affects Service/cart. "
         "Fix: Run two pods.\n"
     )
