@@ -56,6 +56,7 @@ def test_a_failure_names_arguments_and_no_options(tmp_path):
 
     assert re.findall(r"[ (](--\w+|-v\b)", str(failure.value)) == []
     assert 'settings={"startup": ...}' in str(failure.value)
+    assert with_python_arguments("add --event worker-lost") == 'add events="worker-lost"'
     assert with_python_arguments(f"{quoted}--set a=b --set c=2") == quoted + 'settings={"a": "b", "c": "2"}'
 
 
