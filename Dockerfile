@@ -1,5 +1,5 @@
 # docker build -t clusterproof . && docker run --rm -v "$PWD:/repo" clusterproof drill -f .
-FROM python:3.13-slim
+FROM python:3.15-slim
 # kustomize fetches remote bases with git.
 RUN apt-get update && apt-get install --yes --no-install-recommends git && rm -rf /var/lib/apt/lists/*
 RUN --mount=type=bind,source=.ci/install_programs.py,target=/install_programs.py \

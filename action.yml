@@ -37,8 +37,8 @@ inputs:
       Their checksums are verified, and other steps do not see them
     default: helm kustomize
   python-version:
-    description: The version of Python, 3.11 or newer
-    default: "3.13"
+    description: The version of Python, 3.14 or newer
+    default: "3.15"
 
 outputs:
   news:

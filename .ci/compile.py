@@ -30,7 +30,7 @@ FOLDER = ROOT / "checker" / "search" / "engines" / "learned" / "machine_code"
 TRIPLES = {"linux-x86_64": "x86_64-unknown-linux-gnu", "linux-aarch64": "aarch64-unknown-linux-gnu"}
 """LLVM's names of the kinds of machines."""
 
-TOOLS = {"machine": "linux-x86_64", "python": "3.11", "lld": "22.1.6"}
+TOOLS = {"machine": "linux-x86_64", "python": "3.14", "lld": "22.1.6"}
 """What builds the libraries, besides the packages of the extra `machine-code` in pyproject.toml."""
 
 SETTINGS = {

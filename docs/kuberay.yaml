@@ -1,7 +1,7 @@
 # A RayCluster with two workers, and a Job that runs a check on it. It needs the KubeRay operator.
 # Build this image in a checkout, push it to your registry, and write its name in place of clusterproof-ray:
 #
-#   FROM rayproject/ray:2.61.0-py311
+#   FROM rayproject/ray:2.61.0-py314
 #   COPY --chown=ray . /tmp/clusterproof
 #   RUN pip install --no-cache-dir '/tmp/clusterproof[ray]'
 #

@@ -25,6 +25,7 @@ from clusterproof.runtime.ordered_sets import has_no_order
 from clusterproof.runtime.radix_trees import Trees
 from clusterproof.runtime.recorder import Reader, Recorder, current_recorder
 from clusterproof.runtime.records import parts_of
+from clusterproof.runtime.rewriting import globals_of
 from clusterproof.state_class import is_state_class, shown
 
 K = TypeVar("K")
@@ -247,10 +248,10 @@ def _refuse_function(name: str, where: Any) -> None:
     for default in (*(where.__defaults__ or ()), *(where.__kwdefaults__ or {}).values()):
         if not _is_plain(default):
             _refuse(name, where, f"has a default value that is a {type(default).__name__}")
-    for variable in _globals_of(where.__code__):
+    for variable in _global_names(where.__code__):
         if variable.startswith("="):
             _refuse(name, where, f"assigns to the global {variable[1:]}")
-        kind = type(where.__globals__.get(variable))
+        kind = type(globals_of(where).get(variable))
         if issubclass(kind, _MUTABLE):
             _refuse(name, where, f"uses the global {variable}, a {kind.__name__}")
 
@@ -261,7 +262,7 @@ def _refuse(name: str, where: Any, does: str) -> NoReturn:
 
 
 @lru_cache(maxsize=4096)
-def _globals_of(code: CodeType) -> tuple[str, ...]:
+def _global_names(code: CodeType) -> tuple[str, ...]:
     """The global variables that the code uses; those that it assigns have "=" in front."""
     found: dict[str, None] = {}
     for instruction in dis.get_instructions(code):
@@ -270,5 +271,5 @@ def _globals_of(code: CodeType) -> tuple[str, ...]:
         elif instruction.opname in ("STORE_GLOBAL", "DELETE_GLOBAL"):
             found[f"={instruction.argval}"] = None
         elif isinstance(instruction.argval, CodeType):
-            found.update(dict.fromkeys(_globals_of(instruction.argval)))
+            found.update(dict.fromkeys(_global_names(instruction.argval)))
     return tuple(found)

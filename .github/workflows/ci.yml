@@ -29,7 +29,7 @@ jobs:
           persist-credentials: false
       - uses: actions/setup-python@v6
         with:
-          python-version: "3.13"
+          python-version: "3.15"
       - name: The first check compiles, outside its time limit
         run: |
           python -m venv "$RUNNER_TEMP/first" && "$RUNNER_TEMP/first/bin/pip" install --quiet .

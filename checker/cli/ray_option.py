@@ -40,7 +40,7 @@ def ray_address_of(options: argparse.Namespace, *, is_cluster: bool) -> str | No
     if getattr(options, "checkpoint", None) or getattr(options, "resume", None):
         raise UsageError("--ray: searches on other machines save no checkpoints; leave out --checkpoint and --resume")
     if find_spec("ray") is None:
-        raise UsageError("--ray: Ray is not installed; in a checkout of clusterproof, run pip install '.[ray]'")
+        raise UsageError("--ray: Ray is not installed; in a checkout, run pip install '.[ray]' with Python 3.14")
     return address
 
 

@@ -22,7 +22,7 @@ from clusterproof.models.kubernetes.state import Cluster
 from clusterproof.models.kubernetes.state.names import NodeId
 from clusterproof.processes.states import processes_in
 from clusterproof.runtime.records import everything_in, own_fields, types_in
-from clusterproof.runtime.rewriting import closure_of, instructions_in, names_in
+from clusterproof.runtime.rewriting import closure_of, globals_of, instructions_in, names_in
 from clusterproof.runtime.source_lines import at, first_line
 from clusterproof.runtime.user_code import reached_from
 from clusterproof.wording import listed
@@ -92,11 +92,12 @@ def _members_of(hint: Any) -> Iterator[str]:
 def _values_of(function: FunctionType) -> list[Any]:
     """Its constants, defaults and outer variables, and the attributes that it may take from a module or a class."""
     values: list[Any] = [function.__defaults__, function.__kwdefaults__, *closure_of(function).values()]
+    outer = globals_of(function)
     for each in instructions_in(function.__code__):
         if each.opname == "LOAD_CONST":
             values.append(each.argval)
         elif each.opname == "LOAD_GLOBAL":
-            values.append(function.__globals__.get(each.argval))
+            values.append(outer.get(each.argval))
     owners = [vars(each) for each in values if isinstance(each, ModuleType | type)]
     return [*values, *(each.get(name) for each in owners for name in names_in(function.__code__))]
 

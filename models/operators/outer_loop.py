@@ -16,7 +16,7 @@ def outer_loop_aside() -> Generator[None]:
     if loop is None:
         yield
         return
-    task = asyncio.current_task(loop)  # since Python 3.14 it belongs to the thread, and not to the loop
+    task = asyncio.current_task(loop)  # it belongs to the thread, and not to the loop
     if task is not None:
         asyncio.tasks._leave_task(loop, task)
     asyncio.events._set_running_loop(None)

@@ -13,7 +13,7 @@ from clusterproof.processes.live_variables import assigned_in
 from clusterproof.processes.source import Source
 from clusterproof.processes.syntax import COMPREHENSIONS
 from clusterproof.runtime.external_inputs import is_built_in
-from clusterproof.runtime.rewriting import cells_of
+from clusterproof.runtime.rewriting import cells_of, globals_of
 
 
 class Namespace:
@@ -62,7 +62,7 @@ class Namespace:
         if name not in self.local and function.__globals__ is process.function.__globals__:
             return name
         is_of_python = name not in function.__globals__ and name in vars(builtins)
-        known = function.__globals__.get(name)
+        known = globals_of(function).get(name)
         if is_of_python or (callable(known) and is_built_in(known)):  # engines know `any` and `require` by name
             value = procedure.fixed(name)
             if name not in self.local and process.outer.get(name) is value:

@@ -44,7 +44,7 @@ def _target(code: CodeType, offset: int) -> str | None:
 def _used_after(code: CodeType, offset: int) -> frozenset[str]:
     """The variables that may be used after an instruction: later, in a loop around it, or by an inner function."""
     instructions = list(dis.get_instructions(code))
-    jumps = [each for each in instructions if each.opcode in dis.hasjrel and each.argval <= each.offset]
+    jumps = [each for each in instructions if each.opcode in dis.hasjump and each.argval <= each.offset]
     for jump in reversed(jumps):
         if jump.offset >= offset:
             offset = min(offset, jump.argval)

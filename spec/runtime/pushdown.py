@@ -52,6 +52,8 @@ class _Pushdown(ast.NodeTransformer):
         called = getattr(node.func, "id", "")
         if called in ("any", "all") and len(node.args) == 1 and isinstance(node.args[0], ast.GeneratorExp):
             inner = node.args[0]
+            if isinstance(inner.elt, ast.Starred):  # `any(*f(m) for m in SET)` has no condition for one member
+                return self.generic_visit(node)
             matters = inner.elt if called == "any" else ast.UnaryOp(ast.Not(), inner.elt)
             node.args = [self._with_conditions(inner, inner.generators, matters)]
             return node

@@ -9,8 +9,11 @@ import dis
 import inspect
 from bisect import bisect_left
 from collections.abc import Callable, Iterator, Mapping
+from contextlib import suppress
 from types import CellType, CodeType, FunctionType
 from typing import Any
+
+from clusterproof.runtime.newer_python import LAZY_IMPORT
 
 
 class Rewriter:
@@ -30,7 +33,7 @@ class Rewriter:
         tree = definition(function)
         if function in self._made or tree is None:
             return self._made.get(function, function)
-        names = {**function.__globals__, **self.names}
+        names = {**globals_of(function), **self.names}
         known, variables = outer_names(function), function.__code__.co_freevars
         called = {name: CellType() for name in variables if _is_of(known.get(name), self.module)}
         closure = tuple(
@@ -92,11 +95,11 @@ def _operations(code: CodeType) -> list[tuple[str, object]]:
     offsets = [each.offset for each in kept]
 
     def argument(each: dis.Instruction) -> object:
-        if each.opcode in dis.hasjrel:
+        if each.opcode in dis.hasjump:
             return bisect_left(offsets, each.argval)
         return each.arg if each.opcode in dis.hasconst else each.argval
 
-    return [(each.opname.replace("LOAD_METHOD", "LOAD_ATTR"), argument(each)) for each in kept]
+    return [(each.opname, argument(each)) for each in kept]
 
 
 def cells_of(function: FunctionType) -> dict[str, CellType]:
@@ -109,9 +112,22 @@ def closure_of(function: FunctionType) -> dict[str, Any]:
     return {name: cell.cell_contents for name, cell in cells_of(function).items() if cell != CellType()}
 
 
+def globals_of(function: FunctionType) -> dict[str, Any]:
+    """The globals of a function, after the lazy imports that it names have happened.
+
+    Otherwise a lazy import would hide what the function calls, and a proof could overlook `random.random`.
+    """
+    found = function.__globals__
+    for name in names_in(function.__code__):
+        if isinstance(lazy := found.get(name), LAZY_IMPORT):
+            with suppress(ImportError):  # the function raises it again if it ever uses the name
+                found[name] = lazy.resolve()
+    return found
+
+
 def outer_names(function: FunctionType) -> Mapping[str, Any]:
     """The globals and closure variables of a function, by name."""
-    return {**function.__globals__, **closure_of(function)}
+    return {**globals_of(function), **closure_of(function)}
 
 
 def codes_in(code: CodeType) -> Iterator[CodeType]:

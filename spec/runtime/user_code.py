@@ -16,11 +16,12 @@ from types import CodeType, FunctionType, MethodType, ModuleType
 from typing import Any
 
 from clusterproof.runtime.external_inputs import BUILT_IN, is_built_in
+from clusterproof.runtime.newer_python import FROZEN_DICT
 from clusterproof.runtime.records import SIMPLE
-from clusterproof.runtime.rewriting import closure_of, compiled_like, definition, names_in
+from clusterproof.runtime.rewriting import closure_of, compiled_like, definition, globals_of, names_in
 
 _ANNOTATIONS = "__annotate__"
-"""From Python 3.14 on, each class has its annotations in such a function. No action runs it."""
+"""Each class has its annotations in such a function. No action runs it."""
 
 _PROBE = "\0the probe"
 """Stands for the probe in a syntax tree, which can hold only plain constants."""
@@ -88,7 +89,7 @@ def is_own_module(module: str, package: str) -> bool:
 def _named_by(value: Any, package: str) -> Iterable[Any]:
     if isinstance(value, (tuple, list, set, frozenset)):
         return [*value, type(value)]  # a NamedTuple may have methods
-    if isinstance(value, dict):
+    if isinstance(value, (dict, *FROZEN_DICT)):
         return list(value.values())
     if isinstance(value, partial):
         return [value.func, value.args, value.keywords]
@@ -113,7 +114,7 @@ def _named_by(value: Any, package: str) -> Iterable[Any]:
 @lru_cache(maxsize=4096)
 def visible_to(function: FunctionType) -> Mapping[str, Any]:
     """What the names in a function may mean. It may import a module itself."""
-    return ChainMap(function.__globals__, vars(builtins), sys.modules)
+    return ChainMap(globals_of(function), vars(builtins), sys.modules)
 
 
 def _used_by(function: FunctionType) -> list[Any]:

@@ -1,6 +1,6 @@
-"""Newer Pythons, other operating systems and notebooks give the same answers.
+"""New syntax, other operating systems and notebooks give the same answers.
 
-`.ci/run` also runs these tests on the newest Python, with a wheel whose files have the line ends of Windows.
+`.ci/run` also runs these tests on the oldest Python, with a wheel whose files have the line ends of Windows.
 """
 
 import asyncio
@@ -44,14 +44,12 @@ LAZY = "def rest(items: OnlyForTypeCheckers) -> OnlyForTypeCheckers:\n    return
 
 @pytest.mark.parametrize("engine", ["reference", "learned"])
 @pytest.mark.parametrize(
-    ("version", "source"),
-    [((3, 12), STATE + GENERIC + FUNCTIONS), ((3, 14), LAZY + FUNCTIONS + STATE)],
+    "source",
+    [STATE + GENERIC + FUNCTIONS, LAZY + FUNCTIONS + STATE],
     ids=["generic function", "lazy annotations"],
 )
-def test_new_syntax(tmp_path, capsys, version, source, engine):
+def test_new_syntax(tmp_path, capsys, source, engine):
     """A specification may use what its Python offers."""
-    if sys.version_info < version:
-        pytest.skip(f"needs Python 3.{version[1]}")
     (tmp_path / "line.py").write_text(IMPORTS + source + SYSTEM)
 
     assert main(["check", f"{tmp_path / 'line.py'}:system", "--engine", engine]) == 0

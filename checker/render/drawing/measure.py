@@ -43,7 +43,7 @@ _TO_LAST_JOINT = re.compile(r".*[-/._,:=(\[]")
 
 def width_of(text: str, size: int, *, is_bold: bool = False) -> float:
     """The width that a line of text needs at most."""
-    return math.fsum(_widths(text, size, is_bold=is_bold))  # `sum` rounds differently from Python 3.12 on
+    return math.fsum(_widths(text, size, is_bold=is_bold))
 
 
 def _widths(text: str, size: int, *, is_bold: bool) -> Iterator[float]:

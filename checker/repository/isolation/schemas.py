@@ -54,8 +54,7 @@ class _Search:
         if stream is not None and SCHEMA in name:
             json.loads(stream.read() or "{}", object_pairs_hook=_check)
         elif stream is not None and PACKED in name:
-            # The mode "r|gz" of Python 3.11 fails at the extra field that Helm puts into the header.
-            with gzip.open(stream) as tar, tarfile.open(fileobj=tar, mode="r|") as archive:
+            with tarfile.open(fileobj=stream, mode="r|gz") as archive:
                 for member in archive:
                     self.read(member.name, archive.extractfile(member) if member.isfile() else None, member.size)
 

@@ -13,7 +13,7 @@ from types import CodeType
 from typing import Any
 
 from clusterproof.claims import Property, claim
-from clusterproof.runtime.rewriting import parsed
+from clusterproof.runtime.rewriting import globals_of, parsed
 
 MAY_CLAIM_MORE = "its claims came true, but other states may make more; yield them without `if`, with constant texts"
 """The reason why a `reachable` property is not proved before all states are known."""
@@ -36,7 +36,7 @@ def fixed_claims_of(function: Any) -> int | None:
     written = parsed(function) if isinstance(getattr(function, "__code__", None), CodeType) else None
     if not isinstance(written, ast.FunctionDef):
         return None
-    yields = [each for each in written.body if _is_fixed_claim(each, function.__globals__)]
+    yields = [each for each in written.body if _is_fixed_claim(each, globals_of(function))]
     leaving = [each for each in ast.walk(written) if isinstance(each, ast.Yield | ast.YieldFrom | ast.Return)]
     return len(yields) if len(yields) == len(leaving) else None
 

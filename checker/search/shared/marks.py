@@ -8,7 +8,7 @@ from collections.abc import Callable, Iterable
 from types import FunctionType
 from typing import Any
 
-from clusterproof.runtime.rewriting import codes_in, source_of
+from clusterproof.runtime.rewriting import codes_in, globals_of, source_of
 
 
 def marks_named_by(functions: Iterable[Callable[..., Any]]) -> list[str]:
@@ -21,7 +21,7 @@ def marks_named_by(functions: Iterable[Callable[..., Any]]) -> list[str]:
         if not isinstance(function, FunctionType) or function in known:
             continue
         known.add(function)
-        pending += [function.__globals__.get(name) for name in function.__code__.co_names]
+        pending += map(globals_of(function).get, function.__code__.co_names)
         if not any("cover" in (*c.co_names, *c.co_varnames, *c.co_freevars) for c in codes_in(function.__code__)):
             continue  # reading the source is slow
         with contextlib.suppress(OSError, TypeError):

@@ -12,6 +12,6 @@ jobs:
     steps:
       - uses: actions/checkout@v6
       - uses: actions/setup-python@v6
-        with: {python-version: "3.12"}
+        with: {python-version: "3.15"}
       - run: pip install pytest git+https://github.com/OWNER/clusterproof@main
       - run: pytest test_manifests.py

@@ -114,7 +114,7 @@ def _live_names(code: CodeType, offset: int) -> frozenset[str]:
         one = instructions[at]
         if at in following and one.opname not in _NEVER_GO_ON and not one.opname.startswith("RETURN_"):
             yield following[at]
-        if one.opcode in dis.hasjrel:
+        if one.opcode in dis.hasjump:
             yield one.argval
         yield from (each.target for each in bytecode.exception_entries if each.start <= at < each.end)
 

@@ -28,6 +28,7 @@ from clusterproof.data_classes import define
 from clusterproof.models.operators.advice import as_stop, proposal, stop
 from clusterproof.models.operators.running.locks import LOCKS, arguments_of
 from clusterproof.models.operators.world import TIME, CannotFollowError
+from clusterproof.runtime.newer_python import FROZEN_DICT
 
 _ATOMS = (str, bytes, int, float, bool, type(None))
 _HOLDERS = (MutableMapping, MutableSequence, MutableSet, SimpleNamespace, queue.Queue, threading.Event)
@@ -337,6 +338,8 @@ class Memory:
             return [value.__func__]
         if isinstance(value, tuple | frozenset):
             return [*value]
+        if isinstance(value, FROZEN_DICT):
+            return [*value, *value.values()]
         if isinstance(value, type):
             return [*inspect.getmro(value)] if self.is_own(value.__module__) else []
         if self.is_own(type(value).__module__) or isinstance(value, _HOLDERS) or _is_index(value):

@@ -125,7 +125,7 @@ def in_a_statement(s: Counter) -> None:
 
 
 def test_annotations_are_no_lines_to_reach() -> None:
-    """From Python 3.14 on they are a function without source, which would keep tracing on."""
+    """They are a function without source, which would keep tracing on."""
     names: dict[str, Any] = {"__name__": __name__}
     exec(compile("class Note:\n a: int\n b: int\ndef make(n): return Note", "notes", "exec", dont_inherit=True), names)
 

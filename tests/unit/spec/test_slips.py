@@ -7,7 +7,7 @@ from collections.abc import Callable
 from typing import Any, NamedTuple, NewType
 
 import pytest
-from typing_extensions import TypeAliasType
+from typing import TypeAliasType
 
 from clusterproof import (
     Claims,

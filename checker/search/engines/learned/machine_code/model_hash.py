@@ -17,7 +17,7 @@ import attrs
 
 from clusterproof.runtime.compiled import Compiled
 from clusterproof.runtime.instances import PropertyInstance
-from clusterproof.runtime.rewriting import closure_of, names_in
+from clusterproof.runtime.rewriting import closure_of, globals_of, names_in
 
 LIBRARIES = frozenset(sys.stdlib_module_names) | {"attr", "attrs", "clusterproof.checker", "numpy"}
 """Packages whose versions are not part of a model."""
@@ -138,9 +138,8 @@ def named_by(function: FunctionType) -> Iterator[Any]:
     yield from (function.__kwdefaults__ or {}).values()
     yield from closure_of(function).values()
     names = sorted(set(names_in(function.__code__)))
-    for name in names:
-        item = function.__globals__.get(name)
+    for item in map(globals_of(function).get, names):
         if isinstance(item, ModuleType):
-            yield from (vars(item)[inner] for inner in names if inner in vars(item))
+            yield from (getattr(item, inner) for inner in names if inner in vars(item))
         else:
             yield item
