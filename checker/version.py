@@ -19,5 +19,5 @@ def day_of_report() -> date:
     """Today, or the day of SOURCE_DATE_EPOCH, for reproducible builds."""
     try:
         return datetime.fromtimestamp(int(os.environ.get("SOURCE_DATE_EPOCH", "")), UTC).date()
-    except (ValueError, OverflowError, OSError):
+    except ValueError, OverflowError, OSError:
         return date.today()  # noqa: DTZ011  (the user's local date)

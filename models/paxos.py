@@ -8,7 +8,7 @@ from __future__ import annotations
 
 from collections.abc import Iterator
 from itertools import combinations, product
-from typing import NewType, TypeVar
+from typing import NewType
 
 from clusterproof import Claims, Component, Map, SetOf, System, always, choose, claim, reachable, require, state
 
@@ -108,10 +108,7 @@ def vote(s: Paxos, a: Acceptor) -> None:
     s.sent.add(Vote(acceptor=a, ballot=asked.ballot, value=asked.value))
 
 
-M = TypeVar("M", Promise, Propose, Vote)
-
-
-def received(s: Paxos, kind: type[M], b: Ballot) -> Iterator[M]:
+def received[M: (Promise, Propose, Vote)](s: Paxos, kind: type[M], b: Ballot) -> Iterator[M]:
     """The messages of one kind and ballot."""
     return (m for m in s.sent.universe if isinstance(m, kind) and m.ballot == b and m in s.sent)
 

@@ -8,7 +8,7 @@ from __future__ import annotations
 
 from collections.abc import Iterator
 from itertools import combinations_with_replacement, product
-from typing import NewType, TypeVar
+from typing import NewType
 
 from clusterproof import Claims, Component, Map, SetOf, System, always, choose, claim, reachable, require, state
 
@@ -146,10 +146,7 @@ def join(s: Raft, i: Server, term: int) -> None:
         s.leads.discard(i)
 
 
-M = TypeVar("M", Vote, Copied)
-
-
-def received(s: Raft, kind: type[M], term: int) -> Iterator[M]:
+def received[M: (Vote, Copied)](s: Raft, kind: type[M], term: int) -> Iterator[M]:
     """The messages of one kind and term."""
     return (m for m in s.sent.universe if isinstance(m, kind) and m.term == term and m in s.sent)
 

@@ -6,7 +6,7 @@ import inspect
 import typing
 from collections.abc import Callable, Iterator, Sequence
 from types import FunctionType
-from typing import Any, Concatenate, Generic, Literal, ParamSpec, TypeVar, overload
+from typing import Any, Concatenate, Literal, overload
 
 from attrs import field
 
@@ -18,10 +18,6 @@ from clusterproof.runtime.recorder import current_recorder
 from clusterproof.runtime.records import SIMPLE
 from clusterproof.runtime.source_lines import at, current_line
 from clusterproof.state_class import shown
-
-S = TypeVar("S")
-S_contra = TypeVar("S_contra", contravariant=True)
-P = ParamSpec("P")
 
 Kind = Literal[
     "always", "step", "eventually_always", "always_eventually", "leads_to", "again_and_again", "promise", "reachable"
@@ -146,7 +142,7 @@ class Through:
 
 
 @define(eq=False, kw_only=True)
-class Property(Generic[S_contra]):
+class Property[S]:
     """A statement about all executions, for `System(properties=[...])`. Decorators such as `@always` create it.
 
     If the function has parameters after the state, each combination of arguments gets its own verdict.
@@ -244,9 +240,9 @@ class Property(Generic[S_contra]):
         return f"<{self.kind} property {self.name}>"
 
 
-StateFunction = Callable[Concatenate[S, P], Claims]
-StepFunction = Callable[Concatenate[S, S, P], Claims]
-ResponseFunction = Callable[Concatenate[S, P], Whenever]
+type StateFunction[S, **P] = Callable[Concatenate[S, P], Claims]
+type StepFunction[S, **P] = Callable[Concatenate[S, S, P], Claims]
+type ResponseFunction[S, **P] = Callable[Concatenate[S, P], Whenever]
 
 
 @frozen
@@ -271,9 +267,9 @@ class _Decorator:
 
 class _StateDecorator(_Decorator):
     @overload
-    def __call__(self, function: StateFunction[S, P], /) -> Property[S]: ...
+    def __call__[S, **P](self, function: StateFunction[S, P], /) -> Property[S]: ...
     @overload
-    def __call__(
+    def __call__[S, **P](
         self, /, *, name: str = "", needs: Sequence[str] = (), timed_only: bool = False
     ) -> Callable[[StateFunction[S, P]], Property[S]]: ...
     def __call__(
@@ -284,9 +280,9 @@ class _StateDecorator(_Decorator):
 
 class _StepDecorator(_Decorator):
     @overload
-    def __call__(self, function: StepFunction[S, P], /) -> Property[S]: ...
+    def __call__[S, **P](self, function: StepFunction[S, P], /) -> Property[S]: ...
     @overload
-    def __call__(
+    def __call__[S, **P](
         self, /, *, name: str = "", needs: Sequence[str] = (), timed_only: bool = False
     ) -> Callable[[StepFunction[S, P]], Property[S]]: ...
     def __call__(
@@ -297,9 +293,9 @@ class _StepDecorator(_Decorator):
 
 class _ResponseDecorator(_Decorator):
     @overload
-    def __call__(self, function: ResponseFunction[S, P], /) -> Property[S]: ...
+    def __call__[S, **P](self, function: ResponseFunction[S, P], /) -> Property[S]: ...
     @overload
-    def __call__(
+    def __call__[S, **P](
         self, /, *, name: str = "", needs: Sequence[str] = (), timed_only: bool = False, allow_vacuous: bool = False
     ) -> Callable[[ResponseFunction[S, P]], Property[S]]: ...
     def __call__(

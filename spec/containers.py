@@ -4,18 +4,15 @@ from __future__ import annotations
 
 from collections.abc import Callable, Iterable, Iterator, Mapping
 from collections.abc import Set as AbstractSet
-from typing import TYPE_CHECKING, NoReturn, TypeVar
+from typing import TYPE_CHECKING, NoReturn
 
-from clusterproof.counting import Arguments, Countable
+from clusterproof.counting import Countable
 from clusterproof.errors import SpecError
 from clusterproof.runtime.ordered_sets import ordered
 from clusterproof.runtime.recorder import current_recorder, refuse_comparison
 from clusterproof.runtime.set_algebra import SetAlgebra, refuse_in_place
 from clusterproof.set_methods import SetMethods
 from clusterproof.state_class import is_state_class
-
-K = TypeVar("K")
-V = TypeVar("V")
 
 
 def _refuse_assignment() -> NoReturn:
@@ -26,7 +23,7 @@ def _refuse_assignment() -> NoReturn:
     raise SpecError(message + "  inside an @action, assign to the state you were given")
 
 
-def unique(ids: Iterable[K], what: str) -> tuple[K, ...]:
+def unique[K](ids: Iterable[K], what: str) -> tuple[K, ...]:
     """The ids in order. Raises SpecError for a duplicate."""
     listed = tuple(map(ordered, ids))
     if len(set(listed)) != len(listed):
@@ -35,7 +32,7 @@ def unique(ids: Iterable[K], what: str) -> tuple[K, ...]:
     return listed
 
 
-class Map(Countable[K], Mapping[K, V]):
+class Map[K, V](Countable[K], Mapping[K, V]):
     """A value for each id of a fixed set. Declare the field as `Map[Id, Value]`.
 
         printed: Map[Person, int] = Map({ANN: 0, BOB: 0})
@@ -82,7 +79,7 @@ class Map(Countable[K], Mapping[K, V]):
         return f"{type(self).__name__}({dict(self.items())!r})"
 
 
-class Table(Map[K, V]):
+class Table[K, V](Map[K, V]):
     """Objects that come and go, with ids from a fixed pool. Declare the field as `Table[Id, StateClass]`.
 
         jobs: Table[JobId, Job] = Table((JobId("j1"), JobId("j2")))
@@ -134,7 +131,7 @@ class Table(Map[K, V]):
         """
         _refuse_assignment()
 
-    def recompute(
+    def recompute[*Arguments](
         self,
         wanted: Callable[[K, *Arguments], V | None],  # noqa: ARG002  (values refuse)
         /,
@@ -154,7 +151,7 @@ class Table(Map[K, V]):
         _refuse_assignment()
 
 
-class SetOf(SetAlgebra[K], SetMethods[K], Countable[K], AbstractSet[K]):
+class SetOf[K](SetAlgebra[K], SetMethods[K], Countable[K], AbstractSet[K]):
     """A subset of a fixed set of ids. Declare the field as `SetOf[Id]`.
 
         present: SetOf[Person] = SetOf(PEOPLE, [ANN])

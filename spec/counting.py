@@ -15,7 +15,7 @@ import enum
 from collections.abc import Callable, Hashable, Iterable
 from functools import lru_cache
 from types import CodeType, FunctionType
-from typing import Any, Generic, NoReturn, TypeVar, TypeVarTuple
+from typing import Any, NoReturn
 
 from clusterproof.data_classes import frozen
 from clusterproof.errors import SpecError
@@ -28,14 +28,11 @@ from clusterproof.runtime.records import parts_of
 from clusterproof.runtime.rewriting import globals_of
 from clusterproof.state_class import is_state_class, shown
 
-K = TypeVar("K")
-Arguments = TypeVarTuple("Arguments")
-
 _PLAIN = (str, bytes, int, float, bool, type(None), enum.Enum)
 _MUTABLE = (list, dict, set, bytearray)
 
 
-class Countable(Generic[K]):
+class Countable[K]:
     """The base of the collections that have `count`, `total` and `matching`."""
 
     __slots__ = ()
@@ -48,7 +45,7 @@ class Countable(Generic[K]):
         """Whether the id exists."""
         raise NotImplementedError
 
-    def count(
+    def count[*Arguments](
         self, where: Callable[[K, *Arguments], bool], /, *arguments: *Arguments, among: Iterable[K] | None = None
     ) -> int:
         """Return the number of existing ids for which `where(id, *arguments)` is True.
@@ -67,13 +64,13 @@ class Countable(Generic[K]):
         """
         return sum(holds for _, holds in self._scan("count", where, arguments, among).found())
 
-    def total(
+    def total[*Arguments](
         self, amount: Callable[[K, *Arguments], int], /, *arguments: *Arguments, among: Iterable[K] | None = None
     ) -> int:
         """Return the sum of the ints `amount(id, *arguments)` over the existing ids. The rules of `count` apply."""
         return sum(found for _, found in self._scan("total", amount, arguments, among).found())
 
-    def matching(
+    def matching[*Arguments](
         self, where: Callable[[K, *Arguments], bool], /, *arguments: *Arguments, among: Iterable[K] | None = None
     ) -> tuple[K, ...]:
         """Return the existing ids for which `where(id, *arguments)` is True, in order. The rules of `count` apply."""

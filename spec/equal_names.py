@@ -4,13 +4,11 @@ from __future__ import annotations
 
 from collections.abc import Callable, Mapping, Sequence
 from functools import partial, wraps
-from typing import Any, Self, TypeVar, cast
+from typing import Any, Self, cast
 
 from clusterproof.claims import Property
 from clusterproof.components import Action
 from clusterproof.runtime.external_inputs import is_built_in
-
-F = TypeVar("F", bound=Callable[..., Any])
 
 _MARK = "ignores_names"
 
@@ -43,7 +41,7 @@ class EqualRegions(tuple[Any, ...]):  # noqa: SLOT001  (a tuple can have no slot
         return list(zip(*self.places.values(), strict=True))
 
 
-def ignores_names(function: F) -> F:
+def ignores_names[F: Callable[..., Any]](function: F) -> F:
     """Declare that a function gives the renamed result for a state with renamed ids.
 
     So it may neither sort ids nor stop at the first suitable one. The learned engine then compares only some of its
@@ -63,7 +61,7 @@ class MaskedState:
         raise NotImplementedError
 
 
-def helper_ignoring(hint: Any, *, lists_ids: bool = False) -> Callable[[F], F]:
+def helper_ignoring[F: Callable[..., Any]](hint: Any, *, lists_ids: bool = False) -> Callable[[F], F]:
     """Declare that a helper for users' functions treats the ids of a pool alike, so that only its caller is tested.
 
     It takes the state first, and returns neither a view nor an id of this type.

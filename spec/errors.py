@@ -3,17 +3,14 @@
 from __future__ import annotations
 
 from contextvars import ContextVar
-from typing import TypeVar
 
 from clusterproof.advice import advice_for
-
-E = TypeVar("E", bound=BaseException)
 
 LANGUAGE_ERRORS: ContextVar[list[BaseException] | None] = ContextVar("clusterproof mistakes", default=None)
 """The errors that the language has raised in the running function, where plain Python would have raised none."""
 
 
-def recorded(error: E) -> E:
+def recorded[E: BaseException](error: E) -> E:
     """Record an error and return it. The evaluation then fails even if the running function catches it."""
     if (language_errors := LANGUAGE_ERRORS.get()) is not None:
         language_errors.append(error)

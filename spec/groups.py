@@ -1,13 +1,9 @@
 """Groups values by a key, in the order in which they come, and follows such groups as a graph."""
 
 from collections.abc import Iterable, Mapping
-from typing import TypeVar
-
-Key = TypeVar("Key")
-Value = TypeVar("Value")
 
 
-def grouped(pairs: Iterable[tuple[Key, Value]]) -> dict[Key, list[Value]]:
+def grouped[Key, Value](pairs: Iterable[tuple[Key, Value]]) -> dict[Key, list[Value]]:
     """The values of each key.
 
     >>> grouped((len(word), word) for word in ("a", "bc", "d"))
@@ -19,7 +15,7 @@ def grouped(pairs: Iterable[tuple[Key, Value]]) -> dict[Key, list[Value]]:
     return found
 
 
-def reachable(successors: Mapping[Key, Iterable[Key]], *starts: Key) -> set[Key]:
+def reachable[Key](successors: Mapping[Key, Iterable[Key]], *starts: Key) -> set[Key]:
     """Some keys, their values, the values of those, and so on.
 
     >>> reachable(grouped([(1, 2), (2, 3), (4, 1)]), 1)

@@ -7,7 +7,7 @@ from collections.abc import Callable, Iterable, Iterator
 from functools import partial
 from random import Random
 from types import FunctionType, MethodType
-from typing import Any, NoReturn, TypeGuard, TypeVar
+from typing import Any, NoReturn, TypeGuard
 
 from attrs import Factory, evolve
 
@@ -20,13 +20,11 @@ from clusterproof.runtime.ranges import drawn_index, is_too_wide, is_wide, simpl
 from clusterproof.runtime.recorder import Disabled
 from clusterproof.runtime.source_lines import at, current_line
 
-S = TypeVar("S")
-
 SAMPLED_STATES, MAX_DRAWS = 1_000, 20_000
 """The number of states in a sample, and of the calls that may be needed because `require` refuses some."""
 
 
-class ChosenStates(list[S]):
+class ChosenStates[S](list[S]):
     """The initial states of a function that chooses from a wide range.
 
     too_wide: if they are only a sample, the error for whoever needs all of them.

@@ -22,11 +22,11 @@ from clusterproof.data_classes import frozen
 from clusterproof.docstrings import show_docstrings
 from clusterproof.errors import SpecError
 
-C = TypeVar("C")
-V = TypeVar("V")
-
 ANSWER = "answer"
 
+# A `type` statement would hide the tuple from the code that reads the annotations of a state.
+C = TypeVar("C")
+V = TypeVar("V")
 History = tuple[frozenset[tuple[C, str, V | None]], ...]
 """The type of a history of calls and answers: declare `history: History[Client, Value] = ()`.
 
@@ -84,21 +84,21 @@ def _unknown(what: str, operation: str, instead: str) -> SpecError:
 # ---------------------------------------------------------------- histories
 
 
-def called(history: History[C, V], client: C, operation: str, argument: V | None = None) -> History[C, V]:
+def called[C, V](history: History[C, V], client: C, operation: str, argument: V | None = None) -> History[C, V]:
     """Return the history with a new call. Raises SpecError if the client still waits for an answer."""
     if _waits(history, client):
         raise SpecError(f"{client} calls {operation}, but still waits for an answer.\n  use one client for each call")
     return _with(history, (client, operation, argument))
 
 
-def answered(history: History[C, V], client: C, result: V | None = None) -> History[C, V]:
+def answered[C, V](history: History[C, V], client: C, result: V | None = None) -> History[C, V]:
     """Return the history with the answer to the client's open call. Raises SpecError if there is none."""
     if not _waits(history, client):
         raise SpecError(f"{client} gets an answer without a call.\n  write called(...) when it asks")
     return _with(history, (client, ANSWER, result))
 
 
-def _with(history: History[C, V], event: tuple[C, str, V | None]) -> History[C, V]:
+def _with[C, V](history: History[C, V], event: tuple[C, str, V | None]) -> History[C, V]:
     """Append an event, into the last set if that has events of the same kind."""
     last: frozenset[tuple[C, str, V | None]] = history[-1] if history else frozenset()
     if last and any((known[1] == ANSWER) == (event[1] == ANSWER) for known in last):
@@ -106,7 +106,7 @@ def _with(history: History[C, V], event: tuple[C, str, V | None]) -> History[C, 
     return (*history, frozenset({event}))
 
 
-def _waits(history: History[C, V], client: C) -> bool:
+def _waits[C, V](history: History[C, V], client: C) -> bool:
     events = (event for together in reversed(history) for event in together)
     return next((operation for who, operation, _ in events if who == client), ANSWER) != ANSWER
 

@@ -34,8 +34,8 @@ from clusterproof.runtime.pushdown import among
 from clusterproof.runtime.recorder import current_recorder
 from clusterproof.runtime.records import hints_of_fields, without_views
 
+# A `type` statement would hide the frozenset from the code that reads the annotations of a state.
 M = TypeVar("M")
-
 Bag = frozenset[tuple[M, int]]
 """The type of a field for `Network(field)`: messages arrive once and in any order. It holds (message, count) pairs."""
 
@@ -127,7 +127,7 @@ class Network(Component):
             self._change(s, message, partial(_with, message))
             self._note(s, "send", message)
 
-    def receive(self, s: Any, to: Any, *types: type[M], sender: Any = None) -> M:
+    def receive[M](self, s: Any, to: Any, *types: type[M], sender: Any = None) -> M:
         """Receive any one of the messages that can arrive at `to`. Without one, the action is disabled.
 
         Args:

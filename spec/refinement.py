@@ -12,7 +12,7 @@ from __future__ import annotations
 
 import copy
 from collections.abc import Callable, Iterator
-from typing import Any, TypeVar
+from typing import Any
 
 import attrs
 from attrs import field
@@ -29,11 +29,8 @@ from clusterproof.runtime.records import SIMPLE
 from clusterproof.runtime.shapes import assign
 from clusterproof.system import System
 
-S = TypeVar("S")
-A = TypeVar("A")
 
-
-def implements(system: System[S], abstract: System[A], seen_as: Callable[[S], A]) -> System[S]:
+def implements[S, A](system: System[S], abstract: System[A], seen_as: Callable[[S], A]) -> System[S]:
     """Return `system` with additional properties that hold if it refines `abstract`.
 
     One property says that every step is a step of the abstract system or leaves its state unchanged. Each fairness

@@ -3,12 +3,10 @@
 from __future__ import annotations
 
 from collections.abc import Iterable
-from typing import Any, Generic, TypeVar, cast
-
-K = TypeVar("K")
+from typing import Any, cast
 
 
-class SetMethods(Generic[K]):
+class SetMethods[K]:
     """Each method takes any iterables, as that of a `set` does. Those that change the set work only in an action."""
 
     __slots__ = ()

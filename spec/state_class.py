@@ -5,15 +5,13 @@ from __future__ import annotations
 import functools
 import inspect
 from types import FunctionType
-from typing import Any, TypeVar, dataclass_transform
+from typing import Any, dataclass_transform
 
 import attrs
 
 from clusterproof.data_classes import frozen
 from clusterproof.errors import SpecError, recorded
 from clusterproof.interpreter import INTERPRETER
-
-T = TypeVar("T")
 
 _DISPLAY = "clusterproof display"
 _MARK = "__clusterproof_state__"
@@ -41,7 +39,7 @@ def display_name(attribute: attrs.Attribute[Any]) -> str | None:
 @dataclass_transform(
     eq_default=False, frozen_default=False, kw_only_default=True, field_specifiers=(attrs.field, field)
 )
-def state(cls: type[T]) -> type[T]:
+def state[T](cls: type[T]) -> type[T]:
     """Make a class for the state, for a part of it, or for a message.
 
         @state
@@ -143,7 +141,7 @@ def is_state_class(hint: object) -> bool:
     return isinstance(hint, type) and getattr(hint, _MARK, None) is hint
 
 
-def evolve(value: T, **changes: Any) -> T:
+def evolve[T](value: T, **changes: Any) -> T:
     """Return a copy of a `@state` object with some fields changed.
 
         s.last = evolve(s.last, price=3)

@@ -4,7 +4,7 @@ from __future__ import annotations
 
 from collections.abc import Iterable, Iterator
 from functools import cached_property
-from typing import Any, Generic, TypeVar
+from typing import Any
 
 from attrs import asdict, evolve, field
 
@@ -20,8 +20,6 @@ from clusterproof.runtime.outcomes import ActionOutcome
 from clusterproof.system import BrokenClaim, System
 
 __all__ = ["BrokenClaim", "Call", "Machine", "Refusal", "State", "Step"]
-
-S = TypeVar("S")
 
 
 @frozen(eq=False)
@@ -50,7 +48,7 @@ class Call:
 
 
 @frozen(kw_only=True, eq=False)
-class Step(Generic[S]):
+class Step[S]:
     """One outcome of a call, or a jump of the clock, as `Machine.steps` and `Machine.take` return it.
 
     It has `action`, `args`, `choices` and `result`, and the states `before` and `after`.
@@ -92,7 +90,7 @@ class Step(Generic[S]):
         return f"{self.call} -> {self.label}" if self.label else str(self.call)
 
 
-class Machine(Generic[S]):
+class Machine[S]:
     """Takes the steps of a system one at a time, by the rules of a check. Use it from one thread at a time.
 
         machine = Machine(system)

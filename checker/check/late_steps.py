@@ -178,7 +178,7 @@ class _Runs:
             seen.add(row)
             try:
                 urgent = [each for each in self._choices(row).steps if self._compiled.is_awaited(row, each)]
-            except (SpecError, UserCodeError):
+            except SpecError, UserCodeError:
                 return set()
             if not urgent:
                 return set()

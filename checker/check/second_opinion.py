@@ -282,7 +282,7 @@ class _Opinion:
             for prop, arguments in (each for each in self.proved if each.prop.kind != "step"):
                 compiled.evaluator.judge(prop, arguments, row)
             return bool(compiled.steps(row).exhausted)
-        except (SpecError, UserCodeError):
+        except SpecError, UserCodeError:
             return True
 
     def corrected(self, result: PropertyResult) -> PropertyResult:

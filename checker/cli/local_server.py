@@ -91,7 +91,7 @@ class LocalHandler(BaseHTTPRequestHandler):
         """The JSON object in the body of the request. Raises Refused."""
         try:
             asked = json.loads(self.body())
-        except (ValueError, RecursionError):
+        except ValueError, RecursionError:
             raise Refused("the question is no JSON") from None
         if not isinstance(asked, dict):
             raise Refused("the question should be an object")

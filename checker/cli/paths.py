@@ -70,7 +70,7 @@ def _has_unread_input() -> bool:
 
     try:
         return not sys.stdin.isatty() and any(fcntl.ioctl(sys.stdin.fileno(), termios.FIONREAD, bytes(4)))
-    except (OSError, ValueError):  # it is closed, a device such as /dev/null, or no real file
+    except OSError, ValueError:  # it is closed, a device such as /dev/null, or no real file
         return False
 
 

@@ -3,9 +3,7 @@
 from __future__ import annotations
 
 from collections.abc import Callable
-from typing import Any, TypeVar
-
-F = TypeVar("F", bound=Callable[..., Any])
+from typing import Any
 
 HOOKS = ("refused", "start", "observe", "close", "wait")
 """The members of a driver that belong to no action."""
@@ -41,7 +39,7 @@ class Driver:
     refused: Any = ()
 
 
-def invisible(method: F) -> F:
+def invisible[F: Callable[..., Any]](method: F) -> F:
     """Mark a method of a driver that may be called at any time and must change nothing, such as a restart."""
     setattr(method, INVISIBLE, True)
     return method

@@ -6,7 +6,7 @@ import inspect
 import re
 from collections import Counter
 from collections.abc import Collection, Iterable
-from typing import Any, TypeVar
+from typing import Any
 
 from clusterproof.checker.conformance.driver import HOOKS, INVISIBLE, Driver, DriverError
 from clusterproof.checker.request.errors import unknown
@@ -16,8 +16,6 @@ from clusterproof.runtime.instances import text_of
 from clusterproof.signatures import signature_of
 from clusterproof.stepping import Call, Machine
 from clusterproof.system import System
-
-T = TypeVar("T")
 
 Named = Action[...] | str
 """An action, its name, or "component.name"."""
@@ -45,7 +43,7 @@ def method_names(system: System[Any]) -> dict[Action[Any], str]:
     return {action: action.name if uses[action.name] == 1 else re.sub(r"\W", "_", str(action)) for action in actions}
 
 
-def as_list(option: str, given: Iterable[T]) -> list[T]:
+def as_list[T](option: str, given: Iterable[T]) -> list[T]:
     """The items of an argument of `conforms`. Raises DriverError if it is a single one."""
     single: object = given
     if isinstance(single, (str, Action)):

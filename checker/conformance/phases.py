@@ -198,7 +198,7 @@ def _remembered(tester: Tester, saved: bytes) -> list[Move] | None:
     """The calls of an earlier failure; None if this release or this specification cannot read them."""
     try:
         return _written(tester, json.loads(saved))
-    except (DriverError, ValueError, TypeError):
+    except DriverError, ValueError, TypeError:
         return None
 
 

@@ -9,15 +9,12 @@ from __future__ import annotations
 from collections.abc import Callable, Sequence
 from concurrent.futures import ThreadPoolExecutor
 from itertools import cycle, islice
-from typing import TypeVar
 
 from hypothesis import HealthCheck, Phase, Verbosity, currently_in_test_context, given, settings
 from hypothesis import seed as seeded
 from hypothesis import strategies as st
 
 from clusterproof.checker.search.walks.swarm import STRATEGIES, SwarmConfig
-
-T = TypeVar("T")
 
 MAX_CHANGES, MAX_OFF, MAX_WEIGHTED = 4, 7, 4
 DISTURBANCE_RATES = (0.3, 0.1, 0.03, 0.01)
@@ -27,7 +24,7 @@ WEIGHTS = (1, 1, 1, 4, 16)
 _BIT = st.booleans()
 
 
-def drawn_option(draw: st.DrawFn, options: Sequence[T]) -> T:
+def drawn_option[T](draw: st.DrawFn, options: Sequence[T]) -> T:
     """Draw one of some options from Booleans."""
     bits = (len(options) - 1).bit_length()
     spare = 0 if len(options) == 1 << bits else 2  # so that the options are about equally likely
@@ -41,7 +38,7 @@ def swarm_configs(draw: st.DrawFn, actions_of_scopes: Sequence[Sequence[str]]) -
     actions_of_scopes: the actions and faults of each scope, as `component.action`.
     """
 
-    def one_of(options: Sequence[T]) -> T:
+    def one_of[T](options: Sequence[T]) -> T:
         return drawn_option(draw, options)
 
     scope = one_of(range(len(actions_of_scopes)))
@@ -67,12 +64,12 @@ def drawn_configs(actions_of_scopes: Sequence[Sequence[str]], count: int, seed: 
     return drawn_examples(swarm_configs(actions_of_scopes), count, seed)
 
 
-def drawn_examples(strategy: st.SearchStrategy[T], count: int, seed: int) -> list[T]:
+def drawn_examples[T](strategy: st.SearchStrategy[T], count: int, seed: int) -> list[T]:
     """Draw `count` examples of a strategy."""
     return outside_given(lambda: _drawn_examples(strategy, count, seed))
 
 
-def _drawn_examples(strategy: st.SearchStrategy[T], count: int, seed: int) -> list[T]:
+def _drawn_examples[T](strategy: st.SearchStrategy[T], count: int, seed: int) -> list[T]:
     drawn: list[T] = []
 
     @seeded(seed)
@@ -92,7 +89,7 @@ def _drawn_examples(strategy: st.SearchStrategy[T], count: int, seed: int) -> li
     return list(islice(cycle(drawn[1:]), count))  # the first example is the same for every seed
 
 
-def outside_given(run: Callable[[], T]) -> T:
+def outside_given[T](run: Callable[[], T]) -> T:
     """Call a function that defines and runs a `@given`. Hypothesis refuses that in the thread of another one."""
     if not currently_in_test_context():
         return run()

@@ -52,7 +52,7 @@ class StoredCounterexample:
         try:
             fields: Any = json.loads(data) if len(data) <= MAX_BYTES else None
             version, settings, start, says, steps, stem = fields
-        except (ValueError, TypeError, RecursionError):
+        except ValueError, TypeError, RecursionError:
             return None
         well_formed = (
             version == VERSION

@@ -4,7 +4,6 @@ from __future__ import annotations
 
 from collections.abc import Callable
 from contextlib import suppress
-from typing import TypeVar
 
 import hypothesis
 from hypothesis import HealthCheck, Phase, Verbosity, given, settings
@@ -13,8 +12,6 @@ from hypothesis.strategies import SearchStrategy
 
 from clusterproof.checker.explore.configs import outside_given
 from clusterproof.checker.explore.database import DatabaseSection
-
-Example = TypeVar("Example")
 
 
 class _Failed(Exception):
@@ -25,7 +22,7 @@ class _Stopped(KeyboardInterrupt):
     """Ends the search. Hypothesis would shrink an Exception, and store the example of another BaseException."""
 
 
-def find_and_shrink(
+def find_and_shrink[Example](
     strategy: SearchStrategy[Example],
     fails: Callable[[Example], bool],
     *,

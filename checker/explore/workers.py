@@ -134,7 +134,7 @@ class Workers:
             for child, pipe in [(child, pipe) for child, pipe in self._pipes.items() if pipe in ready]:
                 try:
                     sent, self._bytes[child] = pipe.recv()
-                except (EOFError, OSError):
+                except EOFError, OSError:
                     self._pipes.pop(child).close()
                     continue
                 for number, report in sent:

@@ -191,7 +191,7 @@ def _seconds(value: Any, key: str, place: str) -> float | None:
         return float(value)
     try:
         moment = datetime.fromisoformat(value)
-    except (TypeError, ValueError):
+    except TypeError, ValueError:
         advice = 'write seconds, such as 12.5, or a time such as "2030-01-31T12:00:00Z"'
         raise UsageError.at(place, f"{key} is {short_text(value)}; {advice}") from None
     return moment.replace(tzinfo=moment.tzinfo or UTC).timestamp()

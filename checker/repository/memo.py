@@ -12,7 +12,7 @@ import tempfile
 from collections.abc import Callable, Generator, Hashable, Iterable
 from contextlib import ExitStack, contextmanager
 from pathlib import Path
-from typing import Any, TypeVar
+from typing import Any
 
 from attrs import Factory
 
@@ -20,8 +20,6 @@ from clusterproof.checker.repository.units import NotRenderedError
 from clusterproof.checker.signals import interrupted_by_signals
 from clusterproof.data_classes import define
 from clusterproof.paths import relative_path
-
-T = TypeVar("T")
 
 
 @define(eq=False)
@@ -53,7 +51,7 @@ class Memo:
             self.folder = None
             self._results.clear()
 
-    def once(self, key: Hashable, compute: Callable[[], T]) -> T:
+    def once[T](self, key: Hashable, compute: Callable[[], T]) -> T:
         """The result of the first successful call with this key."""
         if key not in self._results:
             self._results[key] = compute()
@@ -65,7 +63,7 @@ class Memo:
         for key in keys:
             self._results.pop(key, None)
 
-    def download(self, key: Hashable, fetch: Callable[[Path], T]) -> T:
+    def download[T](self, key: Hashable, fetch: Callable[[Path], T]) -> T:
         """Call a function once, with an empty folder. Raises its NotRenderedError each time, without asking again."""
 
         def attempt() -> T | NotRenderedError:

@@ -20,7 +20,7 @@ def unused_definitions(module: ModuleType, system: System[Any]) -> list[str]:
     """A warning for the components, and one for the properties. A variant or a constraint that names one uses it."""
     try:
         tree = ast.parse("" if module.__name__.startswith(BUILT_IN) else inspect.getsource(module))
-    except (OSError, TypeError, SyntaxError):  # it has no source, or the file was changed meanwhile
+    except OSError, TypeError, SyntaxError:  # it has no source, or the file was changed meanwhile
         return []
     names, taken = vars(module), {*map(id, (*system.components, *system.properties))}
     used = {*_mentions(tree), *names.get("__all__", ()), *(name for name in names if id(names[name]) in taken)}

@@ -3,7 +3,6 @@
 from __future__ import annotations
 
 from collections.abc import Sequence
-from typing import TypeVar
 
 import attrs
 
@@ -36,10 +35,9 @@ def with_contradictions(result: CheckResult, found: Sequence[Contradiction]) -> 
     return attrs.evolve(result, cells=tuple(cells), properties=properties)
 
 
-Judged = TypeVar("Judged", PropertyResult, EventCell)
-
-
-def _without_proof(one: Judged, texts: Sequence[str], broken: Sequence[Contradiction]) -> Judged:
+def _without_proof[Judged: (PropertyResult, EventCell)](
+    one: Judged, texts: Sequence[str], broken: Sequence[Contradiction]
+) -> Judged:
     if not texts or one.verdict not in (Verdict.PROVED, Verdict.UNDETERMINED):
         return one
     doubt = "" if one.verdict is Verdict.PROVED or one.found_nothing else one.reason

@@ -5,7 +5,7 @@ from __future__ import annotations
 import inspect
 from collections.abc import Callable
 from functools import wraps
-from typing import Any, ParamSpec
+from typing import Any
 
 import attrs
 
@@ -22,7 +22,6 @@ from clusterproof.checker.testing.accepted import expected_in_tests
 from clusterproof.checker.testing.building import Source, source_of
 from clusterproof.system import Bounds, System
 
-_Arguments = ParamSpec("_Arguments")
 _OF_THE_REQUEST = {"engine": "auto", "sliced": None, "symmetry": None, "reductions": True}
 
 
@@ -34,7 +33,7 @@ def _source_with_events(system: System[Any], options: dict[str, Any]) -> Source 
     return source if source and source.question(options.get("properties")).events else None
 
 
-def _also_for_events(search: Callable[_Arguments, CheckResult]) -> Callable[_Arguments, CheckResult]:
+def _also_for_events[**Arguments](search: Callable[Arguments, CheckResult]) -> Callable[Arguments, CheckResult]:
     """The check of one system, extended to clusters with events, with the same arguments."""
 
     @wraps(search)

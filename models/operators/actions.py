@@ -46,7 +46,7 @@ class Packed:
     def __repr__(self) -> str:
         return f"{len(self.world.objects)} objects"
 
-    def __reduce__(self) -> tuple[type["Packed"], tuple[World]]:
+    def __reduce__(self) -> tuple[type[Packed], tuple[World]]:
         return Packed, (self.world,)
 
 

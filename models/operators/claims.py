@@ -186,7 +186,7 @@ def may_read_pods(invariant: Invariant) -> bool:
     """Whether an invariant may be about pods or claims, which is guessed from the text of its file."""
     try:
         source = "".join(inspect.findsource(inspect.unwrap(invariant))[0])
-    except (OSError, TypeError):
+    except OSError, TypeError:
         return True
     return bool(re.search(r"Pod\b|PersistentVolumeClaim", source))
 

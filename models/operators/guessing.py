@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 from collections.abc import Callable
-from typing import NamedTuple, TypeVar
+from typing import NamedTuple
 
 from clusterproof.models.operators.model import Model
 from clusterproof.models.operators.oracle.expected_calls import undescribed_calls
@@ -16,8 +16,6 @@ from clusterproof.models.operators.running.guesses import (
     Question,
     RejectedAnswerError,
 )
-
-T = TypeVar("T")
 
 _MAX_STARTS = 8
 _MAX_MOVES = 3_000
@@ -48,7 +46,7 @@ class _Trial(NamedTuple):
     is_accepted: bool
 
 
-def with_accepted_start(start: Callable[[Guesses], T]) -> T:
+def with_accepted_start[T](start: Callable[[Guesses], T]) -> T:
     """Start the operator. While that fails, give the most recent test on an invented answer its other result."""
     guesses, failures = Guesses(), list[Exception]()
     while True:

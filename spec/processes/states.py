@@ -4,7 +4,7 @@ from __future__ import annotations
 
 from collections.abc import Collection, Iterable
 from functools import lru_cache
-from typing import Any, TypeVar, cast
+from typing import Any, cast
 
 import attrs
 
@@ -14,8 +14,6 @@ from clusterproof.errors import SpecError
 from clusterproof.processes.process import Process
 from clusterproof.state_class import is_state_class, state
 
-S = TypeVar("S")
-
 _PROCESSES = "__clusterproof_processes__"
 
 
@@ -24,7 +22,7 @@ def processes_in(components: Iterable[Component]) -> tuple[Process[Any], ...]:
     return tuple(each for each in components if isinstance(each, Process))
 
 
-def with_processes(
+def with_processes[S](
     states: tuple[S, ...], components: Collection[Component], properties: Iterable[Property[Any]]
 ) -> tuple[S, ...]:
     """The states with a field for each process, unless they have it already. Their class is then a subclass."""
@@ -38,7 +36,7 @@ def with_processes(
     return tuple(with_first_labels(each, processes) for each in states)
 
 
-def with_first_labels(value: S, processes: tuple[Process[Any], ...]) -> S:
+def with_first_labels[S](value: S, processes: tuple[Process[Any], ...]) -> S:
     """The state in which each process that it lacks is at its first label."""
     cls: Any = type(value)
     missing = tuple(each for each in processes if each not in getattr(cls, _PROCESSES, ()))

@@ -7,7 +7,7 @@ import enum
 import operator
 import typing
 from collections.abc import Callable, Iterable, Iterator
-from typing import Any, Literal, TypeVar
+from typing import Any, Literal
 
 from clusterproof.containers import Map, SetOf, Table
 from clusterproof.errors import SpecError
@@ -21,8 +21,6 @@ from clusterproof.runtime.recorder import FUNCTIONS_AND_ITERATORS
 from clusterproof.runtime.records import SIMPLE, alternatives, everything_in, types_in
 from clusterproof.state_class import View, is_state_class, node_of, state
 from clusterproof.values import HeldSerial, Serial, Timer
-
-T = TypeVar("T")
 
 SHOWN_IF_SET = "__clusterproof_shown_if_set__"
 """The attribute of a record with the fields of its procedures, which traces leave out while they are blank."""
@@ -156,7 +154,7 @@ class Variables:
         return min(self._assignments[name], key=operator.attrgetter("lineno"))
 
 
-def kept_value(value: T, name: str) -> T:
+def kept_value[T](value: T, name: str) -> T:
     """Return the value that a variable keeps at a label. Raises SpecError if a copy would not behave like it."""
     for part in everything_in(value):
         if isinstance(part, View):
@@ -174,7 +172,7 @@ def refuse_alias(whole: object, value: object, name: str) -> None:
         raise SpecError(message + "  assign copy.deepcopy(...), or use only the field after this label")
 
 
-def fixed_items(items: T) -> T:
+def fixed_items[T](items: T) -> T:
     """Return what a `for` with a label iterates over. Raises SpecError if later steps could change its items."""
     if has_no_order(items):
         raise SpecError("this loop has a label, and the order of a set changes from run to run.\n  write sorted(...)")

@@ -146,7 +146,7 @@ class CircularWaits:
         trials.evaluator.recorder.ignores_require = is_forced
         try:
             found = [trials.step(row, step, each) for each in trials.evaluate(row, step).outcomes]
-        except (SpecError, UserCodeError):  # the code relies on what it has required
+        except SpecError, UserCodeError:  # the code relies on what it has required
             return []
         return [each.row for each in found if each is not None and each.row != row]
 

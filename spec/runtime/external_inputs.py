@@ -19,14 +19,12 @@ from collections.abc import Callable, Iterable, Iterator
 from datetime import date
 from functools import cache, partial
 from types import FunctionType, MethodType, ModuleType
-from typing import Any, TypeVar
+from typing import Any
 
 from clusterproof.data_classes import frozen
 from clusterproof.runtime.rewriting import outer_names, source_of
 from clusterproof.signatures import signature_of
 from clusterproof.state_class import is_state_class
-
-F = TypeVar("F", bound=Callable[..., Any])
 
 BUILT_IN = "clusterproof."
 
@@ -79,7 +77,7 @@ class ExternalInputs:
     """A statement that only computes a value, such as `s.n == 1`; empty if there is none."""
 
 
-def calls_user_code(function: F) -> F:
+def calls_user_code[F: Callable[..., Any]](function: F) -> F:
     """Declare that a built-in function calls user code, so that it is checked like user code."""
     setattr(function, _CALLS_USER_CODE, True)
     return function
@@ -171,7 +169,7 @@ def _tree(function: FunctionType) -> ast.AST:
     """The syntax tree of a function; an empty one without source."""
     try:
         return ast.parse(textwrap.dedent(source_of(function)))
-    except (OSError, TypeError, SyntaxError, ValueError):
+    except OSError, TypeError, SyntaxError, ValueError:
         return ast.Module([], [])
 
 

@@ -7,15 +7,13 @@ the memory. So the tables are replaced from time to time, and each state holds i
 from __future__ import annotations
 
 from operator import getitem
-from typing import Any, Generic, TypeVar
+from typing import Any
 
 from clusterproof.errors import SpecError
 from clusterproof.runtime.compiled import Compiled
 from clusterproof.runtime.radix_trees import SharedCache
 from clusterproof.runtime.records import identity_of
 from clusterproof.system import System
-
-S = TypeVar("S")
 
 MAX_OPERATIONS = 10_000
 """The tables are replaced after this many operations."""
@@ -42,7 +40,7 @@ class ValueTables:
         return state.row
 
 
-class State(Generic[S]):
+class State[S]:
     """A state of a `Machine`, including the rest of its budgets and deadlines. `value` has the fields.
 
     States of the same machine can be compared and hashed.

@@ -5,7 +5,7 @@ from __future__ import annotations
 import inspect
 from collections.abc import Callable
 from contextlib import suppress
-from typing import Any, TypeVar
+from typing import Any
 
 import attrs
 from attrs import field
@@ -21,7 +21,6 @@ from clusterproof.runtime.user_code import running
 from clusterproof.runtime.variations import Variation, is_varied, variations_of
 from clusterproof.state_class import evolve
 
-T = TypeVar("T")
 Function = Callable[..., Any]
 
 FIRST_REPEATS = 7
@@ -49,7 +48,7 @@ class PurityCheck:
     _tracers: dict[Function, Tracer] = field(init=False, factory=dict)
     """One for each function of the user. It watches the evaluations after the first MAX_VARIED."""
 
-    def evaluate(self, function: Function, who: str, evaluate: Callable[[], T], summary: Callable[[T], object]) -> T:
+    def evaluate[T](self, function: Function, who: str, evaluate: Callable[[], T], summary: Callable[[T], object]) -> T:
         """Return the result of `evaluate`, after checking that repeated calls agree. Built-in functions run once.
 
         summary: extracts the part of a result that must be the same in every variation.
@@ -88,7 +87,7 @@ class PurityCheck:
         count = self._evaluated.get(function, 0)
         return not self.is_needed or count >= MAX_VARIED or (count >= MAX_REPEATED and not is_varied(function))
 
-    def _varied(self, variation: Variation, who: str, evaluate: Callable[[], T]) -> T | None:
+    def _varied[T](self, variation: Variation, who: str, evaluate: Callable[[], T]) -> T | None:
         """The result in a variation; None after an error, which the instrumentation may have caused."""
         found, self.is_varying = None, True
         try:

@@ -176,7 +176,7 @@ def parsed(function: FunctionType) -> ast.stmt | None:
         lines, number = inspect.getsourcelines(function.__code__)
         indented = lines[0][0].isspace()  # lines and columns stay as in the file
         tree: Any = ast.parse("\n" * (number - 1 - indented) + "if True:\n" * indented + "".join(lines))
-    except (OSError, TypeError, SyntaxError, ValueError):
+    except OSError, TypeError, SyntaxError, ValueError:
         return None
     first: ast.stmt = tree.body[0].body[0] if indented else tree.body[0]
     return first

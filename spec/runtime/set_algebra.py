@@ -8,7 +8,7 @@ from collections.abc import Callable, Iterable
 from collections.abc import Set as AbstractSet
 from functools import lru_cache
 from types import CodeType
-from typing import TYPE_CHECKING, Any, Generic, TypeVar
+from typing import TYPE_CHECKING, Any
 
 from clusterproof.errors import SpecError
 from clusterproof.runtime.local_names import name_of
@@ -17,8 +17,6 @@ from clusterproof.runtime.recorder import current_recorder, refuse_comparison
 
 if TYPE_CHECKING:
     from typing import Self
-
-K = TypeVar("K")
 
 
 def refuse_in_place(changed: object, _other: object) -> Any:
@@ -29,14 +27,14 @@ def refuse_in_place(changed: object, _other: object) -> Any:
     return NotImplemented
 
 
-class Combined(OrderedSet[K]):
+class Combined[K](OrderedSet[K]):
     """The result of combining a SetOf with another set. It is frozen, although Python would return a set."""
 
     __slots__ = ()
     __iand__ = __ior__ = __isub__ = __ixor__ = refuse_in_place
 
 
-class SetAlgebra(Generic[K]):
+class SetAlgebra[K]:
     """The operators of Python's sets for a subset of a fixed universe. The combined sets are frozensets."""
 
     __slots__ = ()

@@ -3,16 +3,11 @@
 from __future__ import annotations
 
 from collections.abc import Callable, Hashable
-from typing import TypeVar
 
 from clusterproof.runtime.recorder import current_recorder
 
-S = TypeVar("S")
-K = TypeVar("K", bound=Hashable)
-T = TypeVar("T")
 
-
-def shared(function: Callable[[S, K], T], state: S, key: K) -> T:
+def shared[S, K: Hashable, T](function: Callable[[S, K], T], state: S, key: K) -> T:
     """`function(state, key)`. The simulator calls it once for each change of what it reads, however many ask.
 
     In every state, the function must return a plain value. So it may not assign, require or choose.

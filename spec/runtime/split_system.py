@@ -8,7 +8,7 @@ from __future__ import annotations
 
 from collections.abc import Callable, Iterable, Mapping
 from functools import lru_cache, partial
-from typing import Any, TypeVar
+from typing import Any
 
 from attrs import field
 
@@ -21,8 +21,6 @@ from clusterproof.runtime.instances import Instance, PropertyInstance
 from clusterproof.runtime.member_sets import NotSplitError
 from clusterproof.runtime.outcomes import ActionOutcome
 from clusterproof.runtime.schema import patch
-
-T = TypeVar("T")
 
 
 @define(eq=False)
@@ -92,11 +90,11 @@ class SplitSystem(Compiled):
         return found
 
 
-def _attempt(evaluate: Callable[[], T]) -> T | None:
+def _attempt[T](evaluate: Callable[[], T]) -> T | None:
     """The result; None for an error, which only counts if the original function raises it."""
     try:
         return evaluate()
-    except (SpecError, UserCodeError):
+    except SpecError, UserCodeError:
         return None
 
 

@@ -16,7 +16,7 @@ from types import CodeType, FunctionType, MethodType, ModuleType
 from typing import Any
 
 from clusterproof.runtime.external_inputs import BUILT_IN, is_built_in
-from clusterproof.runtime.newer_python import FROZEN_DICT
+from clusterproof.runtime.newer_python import DICTS
 from clusterproof.runtime.records import SIMPLE
 from clusterproof.runtime.rewriting import closure_of, compiled_like, definition, globals_of, names_in
 
@@ -89,7 +89,7 @@ def is_own_module(module: str, package: str) -> bool:
 def _named_by(value: Any, package: str) -> Iterable[Any]:
     if isinstance(value, (tuple, list, set, frozenset)):
         return [*value, type(value)]  # a NamedTuple may have methods
-    if isinstance(value, (dict, *FROZEN_DICT)):
+    if isinstance(value, DICTS):
         return list(value.values())
     if isinstance(value, partial):
         return [value.func, value.args, value.keywords]

@@ -140,7 +140,7 @@ def as_plain_python(module: Any, choices: list[int]) -> Any:
     """Return the coroutine function, with labels that suspend it, and with these results of `choose`."""
 
     @types.coroutine
-    def label(name: str) -> Generator[str, None, None]:
+    def label(name: str) -> Generator[str]:
         yield name
 
     def require(condition: bool) -> None:

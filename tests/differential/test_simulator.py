@@ -49,7 +49,7 @@ def test_parts_of_the_state_are_moved_as_in_python() -> None:
         try:
             simulator = Shadowed(system)
             simulator.compiled.steps(simulator.row)
-        except (SpecError, UserCodeError):
+        except SpecError, UserCodeError:
             continue  # the language refuses this program
         is_possible = bool(simulator.compiled.steps(simulator.row).steps)
         assert simulator.do("one") == is_possible, seed

@@ -93,7 +93,7 @@ def test_central_types_have_one_meaning(checkout: Checkout) -> None:
 
     Other names may repeat: the API, the state and the decisions each have a `Job`, for example.
     """
-    definition = re.compile(rf"^(?:class )?({'|'.join(CENTRAL_TYPES)})(?:[(:]| =)", re.MULTILINE)
+    definition = re.compile(rf"^(?:class |type )?({'|'.join(CENTRAL_TYPES)})(?:[(:\[]| =)", re.MULTILINE)
     found = {
         (checkout.show(path), name)
         for path in checkout.modules().values()

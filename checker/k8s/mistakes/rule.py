@@ -5,7 +5,7 @@ from __future__ import annotations
 import time
 from collections.abc import Callable, Iterable, Mapping, Sequence
 from types import ModuleType
-from typing import TYPE_CHECKING, Any, Generic, TypeVar
+from typing import TYPE_CHECKING, Any
 
 import attrs
 
@@ -62,11 +62,8 @@ class ManifestFacts:
         return Basis.ASSUMED if is_reached or is_choice else Basis.READ
 
 
-AnyFacts = TypeVar("AnyFacts", bound=ManifestFacts)
-
-
 @frozen(kw_only=True)
-class Rule(Generic[AnyFacts]):
+class Rule[AnyFacts: ManifestFacts]:
     """A kind of note. drill/reference/examples.yaml has an entry for each."""
 
     name: str
@@ -102,7 +99,7 @@ class _Decorator:
 
     severity: Severity
 
-    def __call__(
+    def __call__[AnyFacts: ManifestFacts](
         self, title: str, says: Wording, fix: Wording = "", *, comes_first: bool = False
     ) -> Callable[[Callable[[AnyFacts], Iterable[Note]]], Rule[AnyFacts]]:
         """Make a rule of a function that finds its notes. Like a property, it has the function's name, with dashes."""

@@ -3,12 +3,9 @@
 from __future__ import annotations
 
 from collections.abc import Callable
-from typing import Generic, TypeVar
-
-T = TypeVar("T")
 
 
-class Deferred(Generic[T]):
+class Deferred[T]:
     """A value that all copies of a group share. It can be sent to another process if its function can."""
 
     _value: T

@@ -66,7 +66,7 @@ def deployed(plan: EventPlan, group: WorkloadGroup, preparation: Preparation, ti
         plan = plan.altered({"timing": "timed"})
     try:
         simulation = simulation_of(plan, group, preparation, times)
-    except (UsageError, ManifestError):  # it has more pods or nodes than the model allows
+    except UsageError, ManifestError:  # it has more pods or nodes than the model allows
         return None
     return None if simulation.subject.unstarted else simulation
 

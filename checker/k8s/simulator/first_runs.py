@@ -33,7 +33,7 @@ def first_runs(sample: Subject, preparation: Preparation) -> CheckResult:
         judges_steps = any(each.prop.kind in ("always", "step") for each in left)
         try:
             found += map(simulation.result, simulation.broken_by(scenario, known, judges_steps=judges_steps))
-        except (UserCodeError, ImpureError):  # the search reports it, with the steps before it
+        except UserCodeError, ImpureError:  # the search reports it, with the steps before it
             break
     return joined(simulation.summary(found, sample.incomplete, ALL_DECIDED))
 

@@ -2,14 +2,11 @@
 
 import re
 from collections.abc import Hashable, Iterable
-from typing import TypeVar
 
 from clusterproof.groups import grouped
 
-Key = TypeVar("Key", bound=tuple[Hashable, ...])
 
-
-def paired(old: Iterable[Key], new: Iterable[Key]) -> dict[Key, Key]:
+def paired[Key: tuple[Hashable, ...]](old: Iterable[Key], new: Iterable[Key]) -> dict[Key, Key]:
     """The old key of each new one that has any: the same, or else one whose item has moved in a list.
 
     Each old key counts once, so that a second mistake cannot hide behind a known one.

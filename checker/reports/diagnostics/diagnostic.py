@@ -64,7 +64,7 @@ class FlawKey:
     """The codes under which commands may report it."""
     objects: tuple[str, ...]
 
-    def matches(self, other: "FlawKey") -> bool:
+    def matches(self, other: FlawKey) -> bool:
         """Whether both mean one flaw. One command may name more objects than the other, such as a workload's budget."""
         own, others = {*self.objects}, {*other.objects}
         return not {*self.codes}.isdisjoint(other.codes) and (own <= others or others <= own)

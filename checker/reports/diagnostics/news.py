@@ -68,7 +68,7 @@ def read_news(path: str) -> News:
         ]
         optional = {key: top.texts(key) for key in ("checked", "unchecked") if key in top}
         return News(items=items, unread=top.texts("unread"), remarks=top.texts("remarks"), **optional)
-    except (TraceFileError, ValueError, TypeError, RecursionError):
+    except TraceFileError, ValueError, TypeError, RecursionError:
         raise UsageError(f"{path}: this is no file of --news; write it with --from REVISION --news {path}") from None
 
 

@@ -8,14 +8,13 @@ Sources: the API types of fluxcd/kustomize-controller, helm-controller and sourc
 from __future__ import annotations
 
 from collections.abc import Iterator, Mapping
-from typing import TypeAlias
 
 from clusterproof.checker.repository.units import Unit
 from clusterproof.models.kubernetes.api import Source
 from clusterproof.models.kubernetes.api.omissions import Omission, Reason
 from clusterproof.models.kubernetes.manifests.resources import Resource
 
-Understood: TypeAlias = "Mapping[str, Understood | None]"
+type Understood = "Mapping[str, Understood | None]"
 """The fields of a mapping, or of each item of a list. None: everything below the field."""
 
 

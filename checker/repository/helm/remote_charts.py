@@ -142,7 +142,7 @@ def _added_repositories(workspace: Workspace) -> dict[str, str]:
     command = [*workspace.command(("helm", "repo", "list")), "--output=json"]
     try:
         added = json.loads(workspace.run(command, workspace.new_folder(), network=True))
-    except (NotRenderedError, ValueError):  # some versions of helm fail if there are none
+    except NotRenderedError, ValueError:  # some versions of helm fail if there are none
         return {}
     return {each["url"].rstrip("/"): each["name"] for each in added}
 

@@ -102,5 +102,5 @@ def _without_links(path: Path) -> Path:
         found = Path(os.path.realpath(path))
         # At a loop, realpath leaves the remaining links unresolved.
         return found if found == path or found == Path(os.path.realpath(found)) else Path(GIT)
-    except (OSError, ValueError, RecursionError):  # ValueError: a NUL in the name
+    except OSError, ValueError, RecursionError:  # ValueError: a NUL in the name
         return Path(GIT)

@@ -21,9 +21,6 @@ from contextlib import suppress
 from enum import Flag, auto
 from functools import cache, partial
 from pathlib import Path
-from typing import TypeVar
-
-T = TypeVar("T")
 
 _LIBRARIES = ("/lib", "/lib64", "/usr/lib", "/usr/lib64", "/etc/ld.so.cache", "/usr/share/zoneinfo", "/nix/store")
 """What a dynamically linked program needs in order to start."""
@@ -62,7 +59,7 @@ def available() -> Hidden:
     return found
 
 
-def confined(hidden: Hidden, visible: Sequence[Path], start: Callable[[], T]) -> T:
+def confined[T](hidden: Hidden, visible: Sequence[Path], start: Callable[[], T]) -> T:
     """Call a function in a sandbox, in which the processes that it starts remain. Raises OSError.
 
     visible: the files and folders that stay readable. None is writable.

@@ -7,7 +7,6 @@ Source: https://helm.sh/docs/topics/charts/#schema-files
 
 from __future__ import annotations
 
-import gzip
 import json
 import re
 import tarfile
@@ -30,7 +29,7 @@ def may_load_more(chart: Path) -> bool:
         for file in (each for each in chart.rglob("*") if _matters(each.name) and each.is_file()):
             with file.open("rb") as stream:
                 search.read(file.name, stream, file.stat().st_size)
-    except (_ReferenceError, tarfile.TarError, zlib.error, EOFError, OSError, ValueError, RecursionError):
+    except _ReferenceError, tarfile.TarError, zlib.error, EOFError, OSError, ValueError, RecursionError:
         return True
     return False
 

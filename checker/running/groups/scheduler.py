@@ -4,7 +4,7 @@ from __future__ import annotations
 
 from collections.abc import Callable, Mapping, Sequence
 from functools import partial
-from typing import Protocol, Self, TypeVar
+from typing import Protocol, Self
 
 import attrs
 
@@ -23,17 +23,14 @@ from clusterproof.system import Bounds
 LONG_SECONDS = 10.0
 """After this time, the progress of a search calls it long. No result depends on that."""
 
-Result_co = TypeVar("Result_co", bound=GroupResult, covariant=True)
-Result = TypeVar("Result", bound=GroupResult)
 
-
-class Search(Protocol[Result_co]):
+class Search[Result: GroupResult](Protocol):
     """One entry of the list. It builds its system only when it runs, and can be sent to another process."""
 
-    def run(self, check: OneCheck, bounds: Bounds, progress: ShowProgress) -> Result_co:
+    def run(self, check: OneCheck, bounds: Bounds, progress: ShowProgress) -> Result:
         """Build the system and search it."""
 
-    def skipped(self, reason: StopReason) -> Result_co:
+    def skipped(self, reason: StopReason) -> Result:
         """The result if it does not begin."""
 
     def portable(self) -> Self:
@@ -50,7 +47,7 @@ class Scheduler:
     progress: ShowProgress
     machines: Machines | None = None
 
-    def run(
+    def run[Result: GroupResult](
         self,
         searches: Sequence[Search[Result]],
         on_found: Callable[[int, Result], object],
@@ -90,7 +87,7 @@ class Scheduler:
             return False
         return found.is_stopped_by(StoppedBy.SECONDS) and (self.check.expects_findings or not found.refuted)
 
-    def _parallel(
+    def _parallel[Result: GroupResult](
         self,
         searches: Sequence[Search[Result]],
         groups: Sequence[GroupTime],
@@ -120,12 +117,12 @@ class Scheduler:
         return parallel
 
 
-def _with_limit_of_group(found: Result, allowance: Allowance, group: GroupTime) -> Result:
+def _with_limit_of_group[Result: GroupResult](found: Result, allowance: Allowance, group: GroupTime) -> Result:
     """A search knows only its bound on seconds. The check names its own limit later, where no other is named."""
     return found.with_time_limit(group.share_over()) if allowance.of_group < allowance.of_check else found
 
 
-def _run(
+def _run[Result: GroupResult](
     searches: Sequence[Search[Result]], numbers: Sequence[int], check: OneCheck, share: Share, progress: ShowProgress
 ) -> Result:
     number, started = numbers[share.number], work_clock.now()

@@ -11,9 +11,8 @@ from __future__ import annotations
 
 from array import array
 from collections.abc import Iterable, Iterator, Sequence
-from typing import TypeAlias
 
-StateSet: TypeAlias = Sequence[int]
+type StateSet = Sequence[int]
 """A flag for each state, as a list of booleans or a bytearray. It may be longer than needed."""
 
 

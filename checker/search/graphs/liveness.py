@@ -16,7 +16,6 @@ from collections import Counter
 from collections.abc import Iterator, Mapping, Sequence
 from heapq import nsmallest
 from itertools import pairwise
-from typing import Generic, TypeVar
 
 from attrs import evolve
 
@@ -27,8 +26,6 @@ from clusterproof.checker.search.graphs.stalling import Stalling
 from clusterproof.checker.search.graphs.strongly_connected import fair_components
 from clusterproof.data_classes import frozen
 from clusterproof.fairness import Fairness
-
-State = TypeVar("State")
 
 # A shorter counterexample is worth some attempts, but not one for each state of a huge component.
 LOOPS_TRIED = 16
@@ -51,7 +48,7 @@ class Starved:
 
 
 @frozen(kw_only=True)
-class FairRun(Generic[State]):
+class FairRun[State]:
     """A lasso: go from the start to `stem_state`, follow `path`, then repeat `loop` forever."""
 
     stem_state: int

@@ -140,7 +140,7 @@ def _attempt(compiled: Compiled, step: Instance, row: str) -> tuple[list[Evictio
     with collecting_evictions() as asked:
         try:
             evaluation = compiled.evaluator.run_action(step.action, step.arguments, row, str(step), step.budget_slot)
-        except (SpecError, UserCodeError):  # a random run need not have tried this action here
+        except SpecError, UserCodeError:  # a random run need not have tried this action here
             return asked, False
     return asked, bool(evaluation.outcomes)
 

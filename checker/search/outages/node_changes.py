@@ -27,7 +27,7 @@ def harmful_writes(compiled: Compiled, found: Counterexample, at: int, focus: Co
     endless = rows[-1:] if found.loop_from is None else rows[found.loop_from :]
     try:
         is_harmful = lasting and all(_is_better(compiled, found, row, patch(row, undone), focus) for row in endless)
-    except (SpecError, UserCodeError):  # a property need not cope with a state that no run reaches
+    except SpecError, UserCodeError:  # a property need not cope with a state that no run reaches
         return ()
     return tuple((n, after[n]) for n in lasting) if is_harmful else ()
 

@@ -5,11 +5,6 @@ from __future__ import annotations
 import os
 import signal
 import sys
-from typing import TypeVar
-
-Task = TypeVar("Task")
-Result = TypeVar("Result")
-
 
 WATCHER = "ends with the first process"
 """The name of the thread that ends a child with its parent. It only waits, so its process can fork safely."""

@@ -14,13 +14,13 @@ from concurrent.futures.process import BrokenProcessPool
 from contextlib import nullcontext
 from itertools import islice
 from multiprocessing.process import BaseProcess
-from typing import Any, Generic
+from typing import Any
 
 from attrs import field
 
 from clusterproof.checker import work_clock
 from clusterproof.checker.interrupts import Interrupts, immediate_interrupts, was_interrupted
-from clusterproof.checker.search.processes.children import WATCHER, Result, Task, ignore_ctrl_c
+from clusterproof.checker.search.processes.children import WATCHER, ignore_ctrl_c
 from clusterproof.data_classes import define
 
 __all__ = ["BrokenProcessPool", "ProcessPool"]
@@ -30,7 +30,7 @@ POLL_SECONDS = 0.5
 
 
 @define(eq=False)
-class ProcessPool(Generic[Task, Result]):
+class ProcessPool[Task, Result]:
     """Runs tasks in child processes. `Processes` describes the arguments."""
 
     work: Callable[[Task], Result]
@@ -124,5 +124,5 @@ def _run_task(task: Any) -> list[Any]:
     try:
         with immediate_interrupts():
             return [_work(task)]
-    except (Exception, KeyboardInterrupt):  # noqa: BLE001  (it is raised again where the task is repeated)
+    except Exception, KeyboardInterrupt:  # noqa: BLE001  (it is raised again where the task is repeated)
         return []

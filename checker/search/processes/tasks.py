@@ -9,11 +9,11 @@ from collections.abc import Callable, Iterable, Iterator
 from itertools import chain
 from math import ceil
 from pathlib import Path
-from typing import TYPE_CHECKING, Generic
+from typing import TYPE_CHECKING
 
 from attrs import field
 
-from clusterproof.checker.search.processes.children import WATCHER, Result, Task
+from clusterproof.checker.search.processes.children import WATCHER
 from clusterproof.data_classes import define
 
 if TYPE_CHECKING:
@@ -34,7 +34,7 @@ def cores() -> int:
     try:
         quota, period = CPU_LIMIT.read_text().split()
         return max(min(available, ceil(int(quota) / int(period))), 1)
-    except (OSError, ValueError):  # there is no such file, or it says "max"
+    except OSError, ValueError:  # there is no such file, or it says "max"
         return available
 
 
@@ -52,7 +52,7 @@ def processes_for(tasks: int, workers: int) -> int:
 
 
 @define(eq=False, kw_only=True)
-class Processes(Generic[Task, Result]):
+class Processes[Task, Result]:
     """Runs independent tasks in child processes, or in this process if only one may run."""
 
     work: Callable[[Task], Result]

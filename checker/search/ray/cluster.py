@@ -18,7 +18,7 @@ from clusterproof.checker import work_clock
 from clusterproof.checker.interrupts import deferred_interrupts
 from clusterproof.checker.search.processes.children import ignore_ctrl_c
 from clusterproof.checker.search.ray.messages import EVERY_SECONDS, Connected, Done, Failed, Reply, Running, Stop, Task
-from clusterproof.checker.search.shared.machines import Result, ShowProgress, Work
+from clusterproof.checker.search.shared.machines import RemoteTask, ShowProgress
 from clusterproof.checker.search.shared.search_options import Progress
 from clusterproof.checker.search.shared.time_left import TimeLeft
 from clusterproof.data_classes import define
@@ -89,7 +89,7 @@ def _reply(driver: Connection, seconds: float) -> Reply | None:
     """The next message of the driver; None if there is none in time."""
     try:
         return driver.recv() if driver.poll(seconds) else None
-    except (EOFError, OSError):
+    except EOFError, OSError:
         return Failed("the connection has ended")
 
 
@@ -105,7 +105,7 @@ class RayCluster:
     """The number of results that the nodes have returned."""
     _numbers: Iterator[int] = field(init=False, factory=itertools.count)
 
-    def run(
+    def run[Work: RemoteTask, Result](
         self,
         run: Callable[[Work, ShowProgress], Result],
         tasks: Iterator[Work],

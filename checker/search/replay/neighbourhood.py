@@ -73,7 +73,7 @@ class _States:
     def _steps(self, row: str) -> list[Step]:
         try:
             return self.compiled.steps(row).steps
-        except (SpecError, UserCodeError):
+        except SpecError, UserCodeError:
             if self.found is None:
                 raise
             self.raising.add(row)  # a check need not look beyond its counterexample

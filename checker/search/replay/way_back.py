@@ -57,7 +57,7 @@ def first_lost_row(compiled: Compiled, found: Counterexample) -> int | None:
         return None
     try:
         return _search(compiled, found)
-    except (Exception, TimeIsRead, Overdue):  # noqa: BLE001  (no check has come here, so this must not cost the verdict)
+    except Exception, TimeIsRead, Overdue:  # noqa: BLE001  (no check has come here, so this must not cost the verdict)
         return None
 
 

@@ -4,7 +4,7 @@ from __future__ import annotations
 
 import math
 from collections.abc import Callable, Iterable, Sequence
-from typing import Generic, Protocol, TypeVar
+from typing import Protocol
 
 import attrs
 from attrs import field
@@ -43,9 +43,6 @@ class SearchResult(Protocol):
         """Whether the search stopped for this reason."""
 
 
-Result = TypeVar("Result", bound=SearchResult)
-
-
 @frozen(kw_only=True)
 class Allowance:
     """The time that a search may take, as its part of each limit. A limit that does not apply is infinite."""
@@ -62,7 +59,7 @@ class Allowance:
 
 
 @frozen(kw_only=True)
-class BatchResult(Generic[Result]):
+class BatchResult[Result: SearchResult]:
     """What the first searches of a batch have found. The others have not begun."""
 
     found: Sequence[tuple[Result, Allowance]]
@@ -94,7 +91,9 @@ class Batch:
     """The number of searches that have to follow each other in this time."""
 
     @deferred_interrupts()
-    def run(self, search: Callable[[Share, ShowProgress], Result], progress: ShowProgress) -> BatchResult[Result]:
+    def run[Result: SearchResult](
+        self, search: Callable[[Share, ShowProgress], Result], progress: ShowProgress
+    ) -> BatchResult[Result]:
         """Run the searches. A refutation ends the batch, so that the check can show it at once."""
         found: list[tuple[Result, Allowance]] = []
         started, counted = work_clock.now(), _Sum(progress)

@@ -268,7 +268,7 @@ class Search(SearchState):
             except Overdue:
                 self.watchdog.check_deadline()
                 raise
-            except (UserCodeError, ImpureError):
+            except UserCodeError, ImpureError:
                 self.error_state = state
                 raise
 

@@ -66,7 +66,7 @@ class Images:
             reads = here.reads if there is None else (*here.reads, *[slot + len(row) for slot in there.reads])
             try:
                 claims = [*(through.claims(here.row) if there is None else through.claims(here.row, there.row))]
-            except (SpecError, UserCodeError):
+            except SpecError, UserCodeError:
                 return None
             self._judgements[key] = Judgement(reads, tuple([(made, reads) for made in claims]))
         return self._judgements[key]

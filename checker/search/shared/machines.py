@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 from collections.abc import Callable, Generator, Iterator
-from typing import Protocol, TypeVar
+from typing import Protocol
 
 from clusterproof.checker.search.shared.search_options import Progress
 from clusterproof.checker.search.shared.time_left import TimeLeft
@@ -32,10 +32,6 @@ class RemoteTask(Protocol):
         """The number of cores that it needs."""
 
 
-Work = TypeVar("Work", bound=RemoteTask)
-Result = TypeVar("Result")
-
-
 class Machines(Protocol):
     """Remote machines that run searches."""
 
@@ -44,7 +40,7 @@ class Machines(Protocol):
     interrupted: bool
     """Whether Ctrl-C has stopped the searches."""
 
-    def run(
+    def run[Work: RemoteTask, Result](
         self,
         run: Callable[[Work, ShowProgress], Result],
         tasks: Iterator[Work],

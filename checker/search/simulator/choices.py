@@ -3,11 +3,9 @@
 from __future__ import annotations
 
 from collections.abc import Callable, Iterable, Sequence
-from typing import Any, TypeVar, cast
+from typing import Any, cast
 
 from clusterproof.runtime.recorder import Recorder
-
-T = TypeVar("T")
 
 
 class Choices(Recorder):
@@ -19,7 +17,7 @@ class Choices(Recorder):
     """Implements `shared`."""
     _options: Sequence[Any] = ()
 
-    def list_options(self, options: Iterable[T]) -> Sequence[T]:
+    def list_options[T](self, options: Iterable[T]) -> Sequence[T]:
         """The options of a choice."""
         self._options = options if isinstance(options, range) else tuple(options)
         return cast("Sequence[T]", self._options)

@@ -12,7 +12,7 @@ import attrs
 from clusterproof.checker.search.simulator.fields import Field, SerialField, TimerField, frozen_field
 from clusterproof.checker.search.simulator.memory import Cell, Live, Memory, SummaryCell, frozen_value
 from clusterproof.containers import Map, SetOf, Table
-from clusterproof.counting import Arguments, Countable
+from clusterproof.counting import Countable
 from clusterproof.errors import MissingIdError, SpecError
 from clusterproof.runtime.recorder import PoolExhausted
 from clusterproof.runtime.records import hints_of_fields
@@ -173,12 +173,12 @@ class _Collection(Live, Countable[Any]):
     def _among(self, among: Iterable[Any] | None) -> Iterable[Any]:
         raise NotImplementedError
 
-    def matching(
+    def matching[*Arguments](
         self, where: Callable[[Any, *Arguments], bool], /, *arguments: *Arguments, among: Iterable[Any] | None = None
     ) -> Any:
         return tuple([key for key in self._among(among) if where(key, *arguments)])
 
-    def total(
+    def total[*Arguments](
         self, amount: Callable[[Any, *Arguments], int], /, *arguments: *Arguments, among: Iterable[Any] | None = None
     ) -> int:
         return sum([amount(key, *arguments) for key in self._among(among)])
@@ -380,7 +380,7 @@ class LiveTable(_Members, Table[Any, Any]):
         holders = memory.cells_with(self._key_type)
         return any(map(memory.is_in_state, there)) or any(refers(memory.read(c), key, holds_id=True) for c in holders)
 
-    def recompute(
+    def recompute[*Arguments](
         self, wanted: Callable[[Any, *Arguments], Any], /, *arguments: *Arguments, among: Iterable[Any] | None = None
     ) -> None:
         """Set each entry to the result of a function for its id."""

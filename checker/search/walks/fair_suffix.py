@@ -265,7 +265,7 @@ def path_to_error(context: WalkContext, path: Path, instance: PropertyInstance) 
     for number, row in enumerate(rows):
         try:
             context.memo.judge(instance, row)
-        except (UserCodeError, ImpureError):
+        except UserCodeError, ImpureError:
             return Counterexample(instance=instance, says="", path=Path(steps=steps[:number], rows=rows[: number + 1]))
     return None
 

@@ -172,7 +172,7 @@ class _Shrinking:
                     self.context, self.best, begun, steps[same:], self.property_instances, any_choice=self._any_choice
                 )
             )
-        except (UserCodeError, ImpureError):  # then the path says nothing about the claim
+        except UserCodeError, ImpureError:  # then the path says nothing about the claim
             return False
 
     def fewer_steps(self) -> None:

@@ -4,13 +4,9 @@ from __future__ import annotations
 
 from collections.abc import Callable
 from functools import wraps
-from typing import ParamSpec, TypeVar
-
-P = ParamSpec("P")
-R = TypeVar("R")
 
 
-def cache_last_call(decide: Callable[P, R]) -> Callable[P, R]:
+def cache_last_call[**P, R](decide: Callable[P, R]) -> Callable[P, R]:
     """Cache the last result of a function, whose arguments need not be hashable.
 
     An action that chooses a node runs once for each node, with the same decisions before the choice. Their arguments

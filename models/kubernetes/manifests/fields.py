@@ -12,7 +12,7 @@ from __future__ import annotations
 import difflib
 import re
 from collections.abc import Callable, Collection, Iterable, Iterator
-from typing import NoReturn, TypeVar
+from typing import NoReturn
 
 from attrs import field
 
@@ -26,9 +26,6 @@ from clusterproof.models.kubernetes.manifests.document import Document
 from clusterproof.models.kubernetes.manifests.errors import ManifestError, quoted
 from clusterproof.models.kubernetes.manifests.wrong_types import VARIABLE, instead_of_whole_number, type_of
 from clusterproof.wording import series
-
-TextDefault = TypeVar("TextDefault", str, None)
-NumberDefault = TypeVar("NumberDefault", int, None)
 
 INT32_MAX, INT64_MAX = 2**31 - 1, 2**63 - 1
 _MAX_WORD_LENGTH = 100
@@ -136,7 +133,7 @@ class Fields:
             self.fail(name, f"must be {expected}, not {type_of(node)}")
         return node
 
-    def text(self, name: str, default: TextDefault) -> str | TextDefault:
+    def text[TextDefault: (str, None)](self, name: str, default: TextDefault) -> str | TextDefault:
         """A string."""
         entry = self._get(name)
         if entry is None:
@@ -150,7 +147,9 @@ class Fields:
             self.fail(name, f"is missing; {hint}")
         return value
 
-    def choice(self, name: str, allowed: Collection[str], default: TextDefault) -> str | TextDefault:
+    def choice[TextDefault: (str, None)](
+        self, name: str, allowed: Collection[str], default: TextDefault
+    ) -> str | TextDefault:
         """One of a few words. The empty string counts as missing, as in Go."""
         value = self.text(name, None)
         if not value:
@@ -166,7 +165,7 @@ class Fields:
             self.fail(name, f"is missing; write {hint or 'one of ' + ', '.join(allowed)}")
         return value
 
-    def integer(
+    def integer[NumberDefault: (int, None)](
         self, name: str, default: NumberDefault, *, minimum: int = -INT32_MAX - 1, maximum: int = INT32_MAX
     ) -> int | NumberDefault:
         """A whole number within bounds."""
@@ -183,7 +182,9 @@ class Fields:
             self.fail(name, f"is {node.text[:40]}; write a number {bounds}")
         return value
 
-    def seconds(self, name: str, default: NumberDefault, *, minimum: int = -INT64_MAX - 1) -> int | NumberDefault:
+    def seconds[NumberDefault: (int, None)](
+        self, name: str, default: NumberDefault, *, minimum: int = -INT64_MAX - 1
+    ) -> int | NumberDefault:
         """A duration that has 64 bits in the API. More than 68 years count as 68."""
         value = self.integer(name, None, minimum=minimum, maximum=INT64_MAX)
         return default if value is None else min(value, INT32_MAX)

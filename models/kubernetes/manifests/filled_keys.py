@@ -4,7 +4,6 @@ from __future__ import annotations
 
 import re
 from collections.abc import Iterator, Mapping
-from typing import TypeVar
 
 from attrs import evolve
 
@@ -17,8 +16,6 @@ from clusterproof.models.kubernetes.api.written import WrittenObject, at, items_
 from clusterproof.models.kubernetes.manifests.errors import one_line, shortened
 from clusterproof.models.kubernetes.manifests.hooks import is_hook
 from clusterproof.models.kubernetes.manifests.pod_specs import pod_specs
-
-ConfigObject = TypeVar("ConfigObject", ConfigMap, Secret)
 
 MARKS: Mapping[str, str] = {
     "cert-manager.io/allow-direct-injection": "cert-manager",
@@ -52,7 +49,9 @@ def with_filled_keys(manifests: Manifests) -> Manifests:
     writers = {target: _writer(each) for each in manifests.written for target in targets_of(each)}
     warnings: list[str] = []
 
-    def filled(each: ConfigObject, kind: str, keys: frozenset[str]) -> frozenset[str]:
+    def filled[ConfigObject: (ConfigMap, Secret)](
+        each: ConfigObject, kind: str, keys: frozenset[str]
+    ) -> frozenset[str]:
         identity = kind, each.metadata.namespace, each.metadata.name
         missing = needed.get(identity, set()) - keys
         writer = missing and (_marked_for(each) or writers.get(identity))

@@ -175,7 +175,7 @@ def _read_containers(spec: Fields, *, host_network: bool) -> tuple[tuple[Contain
 
 
 @contextmanager
-def _only_for_pods(spec: Fields) -> Generator[None, None, None]:
+def _only_for_pods(spec: Fields) -> Generator[None]:
     """Turn an error into a warning inside a template: the API server applies these rules only to pods."""
     try:
         yield

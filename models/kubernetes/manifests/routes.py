@@ -131,7 +131,7 @@ def _action_targets(ingress: WrittenObject, action: str) -> Sequence[object]:
     """The target groups to which an action of the AWS load balancer forwards; none for a redirect or a fixed answer."""
     try:
         written = json.loads(ingress.metadata.annotations.get(ACTION_PREFIX + action, ""))
-    except (ValueError, RecursionError):
+    except ValueError, RecursionError:
         return ()
     return items_of(at(written, "forwardConfig", "targetGroups"))
 

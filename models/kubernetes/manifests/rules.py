@@ -4,13 +4,10 @@ from __future__ import annotations
 
 import re
 from collections.abc import Callable, Hashable, Iterable, Sequence
-from typing import TypeVar
 
 from clusterproof.models.kubernetes.api import IntOrPercent
 from clusterproof.models.kubernetes.manifests.errors import ManifestError, quoted
 from clusterproof.models.kubernetes.manifests.fields import INT32_MAX, Fields, did_you_mean
-
-Value = TypeVar("Value")
 
 _PERCENT = re.compile(r"0*([0-9]{1,18})%", re.ASCII)
 
@@ -44,7 +41,7 @@ def refuse_repeats(items: Iterable[tuple[Fields, Hashable]], name: str) -> None:
             fields.fail(name, message)
 
 
-def unless_disabled(fields: Fields, read: Callable[[], Value]) -> Value | None:
+def unless_disabled[Value](fields: Fields, read: Callable[[], Value]) -> Value | None:
     """Read a field behind a feature gate. An invalid value is only a warning, because some versions drop the field."""
     try:
         return read()

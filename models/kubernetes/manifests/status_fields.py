@@ -5,15 +5,12 @@ from __future__ import annotations
 from collections.abc import Callable
 from datetime import UTC, datetime
 from functools import partial
-from typing import TypeVar
 
 from attrs import Factory
 
 from clusterproof.data_classes import define, frozen
 from clusterproof.models.kubernetes.manifests.errors import ManifestError
 from clusterproof.models.kubernetes.manifests.fields import Fields
-
-T = TypeVar("T")
 
 UNSET = "0001-01-01T00:00:00Z"
 """The zero value of a time in Go."""
@@ -53,7 +50,7 @@ class StatusFields:
     damaged: list[ManifestError] = Factory(list)
     latest_time: int | None = None
 
-    def attempt(self, read: Callable[[], T], default: T) -> T:
+    def attempt[T](self, read: Callable[[], T], default: T) -> T:
         """The result of a function; the default if a field is damaged."""
         try:
             return read()
@@ -61,7 +58,7 @@ class StatusFields:
             self.damaged.append(error)
             return default
 
-    def each(self, fields: Fields, name: str, read: Callable[[Fields], T]) -> list[T]:
+    def each[T](self, fields: Fields, name: str, read: Callable[[Fields], T]) -> list[T]:
         """The results of a function for the items of a list that are not damaged."""
         items: tuple[Fields, ...] = self.attempt(partial(fields.items, name), ())
         found = (self.attempt(partial(read, item), None) for item in items)

@@ -7,7 +7,6 @@ pkg/apis/apps/v1/defaults.go (SetDefaults_Deployment), pkg/apis/apps/validation/
 from __future__ import annotations
 
 from collections.abc import Mapping
-from typing import TypeVar
 
 from clusterproof.models.kubernetes.api import (
     Deployment,
@@ -23,8 +22,6 @@ from clusterproof.models.kubernetes.manifests.metadata import read_metadata
 from clusterproof.models.kubernetes.manifests.pods import read_pod_template
 from clusterproof.models.kubernetes.manifests.rules import read_count_or_percent
 from clusterproof.models.kubernetes.manifests.selectors import read_workload_selector
-
-ReplicatedWorkload = TypeVar("ReplicatedWorkload", ReplicaSet, Rollout)
 
 SPEC_HINT = "write the spec with selector and template (render patches first)"
 
@@ -100,7 +97,7 @@ def read_replica_set(top: Fields) -> ReplicaSet:
     return replica_set
 
 
-def read_replicated_workload(
+def read_replicated_workload[ReplicatedWorkload: (ReplicaSet, Rollout)](
     kind: type[ReplicatedWorkload], metadata: ObjectMeta, spec: Fields, source: Source
 ) -> ReplicatedWorkload:
     """A ReplicaSet or Rollout with its replicas, selector, template and minReadySeconds."""

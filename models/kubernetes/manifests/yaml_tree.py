@@ -64,7 +64,7 @@ def parse_documents(
         if LIBYAML is not None:
             try:
                 return composed(LIBYAML(for_libyaml(text)))
-            except (yaml.YAMLError, ValueError, OverflowError):
+            except yaml.YAMLError, ValueError, OverflowError:
                 if len(text) > MAX_SLOW_TEXT:
                     raise
         return composed(KubectlLoader(text))

@@ -23,7 +23,7 @@ def json_patched(old: Body, operations: Json) -> Json:
     try:
         for operation in operations:
             _apply_operation(root, operation)
-    except (LookupError, TypeError, ValueError, AttributeError):
+    except LookupError, TypeError, ValueError, AttributeError:
         raise StatusError(422, "Invalid", "the server rejected our request due to an error in our request") from None
     return root[""]
 

@@ -69,7 +69,7 @@ def lacking_arguments(frame: FrameType) -> list[str]:
     try:
         callee = reduce(getattr, attributes, {**frame.f_globals, **frame.f_locals}[first])
         parameters = [*signature_of(callee).parameters.values()][site.positional :]
-    except (KeyError, AttributeError, TypeError, ValueError):
+    except KeyError, AttributeError, TypeError, ValueError:
         return []
     plain = (each for each in parameters if each.kind in (each.POSITIONAL_OR_KEYWORD, each.KEYWORD_ONLY))
     return [each.name for each in plain if each.name not in site.named]

@@ -283,7 +283,7 @@ class KopfHandlers:
         async def invoke(*, handler: Any, **others: Any) -> Any:
             try:
                 return await real_invoke(handler=handler, **others)
-            except (kopf.TemporaryError, execution.HandlerChildrenRetry):
+            except kopf.TemporaryError, execution.HandlerChildrenRetry:
                 raise
             except Exception as raised:  # kopf ignores those of on.event, so its outcome does not show them
                 handling.mishaps.append(f"{handler.id} raises {error_text(raised, self.runner.program)}")

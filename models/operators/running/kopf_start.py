@@ -76,5 +76,5 @@ def source_of(code: Any) -> str:
     """The source of a module or a function; empty if it has none."""
     try:
         return inspect.getsource(code)
-    except (OSError, TypeError):
+    except OSError, TypeError:
         return ""

@@ -99,7 +99,7 @@ class Replacer:
                 origin = found and (found.origin or next(iter(found.submodule_search_locations or ()), ""))
                 is_library = origin in ("built-in", "frozen") or is_installed(origin or "")
                 real = pkgutil.resolve_name(name) if is_library else None
-            except (ImportError, AttributeError, ValueError):
+            except ImportError, AttributeError, ValueError:
                 continue
             if inspect.isroutine(real) or (inspect.isclass(real) and not isinstance(stand_in, StandIn)):
                 modules = [

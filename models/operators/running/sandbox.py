@@ -24,7 +24,7 @@ from collections.abc import Callable, Coroutine, Generator, Mapping, Sequence
 from contextlib import contextmanager
 from functools import partial, wraps
 from types import ModuleType, SimpleNamespace
-from typing import Any, NamedTuple, NoReturn, TypeVar
+from typing import Any, NamedTuple, NoReturn
 
 import time_machine
 from attrs import field
@@ -35,8 +35,6 @@ from clusterproof.models.operators.outer_loop import outer_loop_aside
 from clusterproof.models.operators.running.container import Container, scratch_folder
 from clusterproof.models.operators.running.guesses import Test
 from clusterproof.signatures import signature_of
-
-T = TypeVar("T")
 
 LOWEST, HIGHEST = -1, -2
 """Seeds with which `random.random()` gives its extreme values."""
@@ -255,7 +253,7 @@ class VirtualLoop(asyncio.BaseEventLoop):
     def _write_to_self(self) -> None:
         """No other thread has to wake the loop."""
 
-    def run_in_executor(self, executor: object, func: Callable[..., T], *args: object) -> asyncio.Future[T]:  # noqa: ARG002
+    def run_in_executor[T](self, executor: object, func: Callable[..., T], *args: object) -> asyncio.Future[T]:  # noqa: ARG002
         """Call a function at once, as if in a thread without a loop and without context variables."""
         future: asyncio.Future[T] = self.create_future()
         try:
@@ -271,7 +269,8 @@ class VirtualLoop(asyncio.BaseEventLoop):
         """End the tasks that are left now. Otherwise their `finally` would run later, outside the sandbox."""
         for task in asyncio.all_tasks(self):
             try:
-                task.get_coro().close()
+                if coroutine := task.get_coro():
+                    coroutine.close()
             except BaseException:  # noqa: BLE001, S112
                 continue
         while self._tasks:  # `all_tasks` would visit those of every earlier run until they are collected
@@ -313,7 +312,7 @@ def entered_sandbox() -> Sandbox:
     return _ENTERED[-1]
 
 
-def run_to_completion(coroutine: Coroutine[Any, Any, T]) -> T:
+def run_to_completion[T](coroutine: Coroutine[Any, Any, T]) -> T:
     """Run a coroutine in the sandbox that has been entered."""
     sandbox = _ENTERED[-1]
     loop = sandbox.new_loop()

@@ -114,7 +114,7 @@ class Postponing:
                 keys = frozenset(each.key for each in _involved(self.model, w, move))
                 versions = frozenset(self._with_sequel(w, move, {each.label for each in moves}))
                 effects[move.label] = _Effect(keys, versions, all(self._is_silent(w, each) for each in versions))
-        except (SpecError, CannotFollowError):
+        except SpecError, CannotFollowError:
             return {}
         return effects if len(effects) == len(moves) else {}
 

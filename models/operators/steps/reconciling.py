@@ -134,7 +134,7 @@ def _after_silent_task(m: Model, w: World, task: Task) -> World | None:
     is_free = _has_a_free_worker(m, w)
     try:
         move = begin(m, w, task)
-    except (SpecError, CannotFollowError):
+    except SpecError, CannotFollowError:
         if is_free:
             raise
         return None
@@ -285,7 +285,7 @@ def _until_next_call(m: Model, w: World, at: int) -> tuple[World, RunResult | No
             return None
         try:
             after, reply = _answer(m, ahead, at, with_accepted_fields(m, ahead, asked))
-        except (SpecError, CannotFollowError):
+        except SpecError, CannotFollowError:
             return None
         ahead = _with_reply(after, at, reply)
         return reply

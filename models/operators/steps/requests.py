@@ -185,5 +185,5 @@ def name_in(body: str) -> str:
     try:
         metadata = json.loads(body)["metadata"]
         return str(metadata.get("name") or f"{metadata['generateName']}*")
-    except (ValueError, LookupError, TypeError, AttributeError):
+    except ValueError, LookupError, TypeError, AttributeError:
         return ""

@@ -115,6 +115,6 @@ def compared(system: System, max_states: int = 8_000, max_with_reports: int = 30
         found.mistakes.add("verdict")
     try:
         RandomRuns(proof, lambda: None).take()
-    except (DeclinedError, MissedStartError):
+    except DeclinedError, MissedStartError:
         found.mistakes.add("random run")
     return found

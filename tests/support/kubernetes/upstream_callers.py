@@ -7,7 +7,6 @@ from __future__ import annotations
 
 from collections.abc import Callable, Hashable, Iterable, Mapping, Sequence
 from functools import cmp_to_key
-from typing import TypeVar
 
 from attrs import define, frozen
 
@@ -222,10 +221,7 @@ def attempt_to_delete_item(
     return decide_by_references(states, item.dependents, latest.finalizers)
 
 
-PodKey = TypeVar("PodKey", bound=Hashable)
-
-
-def handle_node_update(
+def handle_node_update[PodKey: Hashable](
     pods: Mapping[PodKey, Sequence[Toleration]], taints: Iterable[Taint], scheduled: Iterable[PodKey] = ()
 ) -> dict[PodKey, taint_eviction.Decision]:
     """The decision for every pod on a node whose taints are these now.

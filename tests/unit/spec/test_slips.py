@@ -7,7 +7,6 @@ from collections.abc import Callable
 from typing import Any, NamedTuple, NewType
 
 import pytest
-from typing import TypeAliasType
 
 from clusterproof import (
     Claims,
@@ -99,8 +98,8 @@ def test_goals_with_one_text_are_reached_each() -> None:
 
 
 JobId = NewType("JobId", str)
-MaybeJob = TypeAliasType("MaybeJob", JobId | None)
-Lease = TypeAliasType("Lease", Timer)
+type MaybeJob = JobId | None
+type Lease = Timer
 
 
 @state

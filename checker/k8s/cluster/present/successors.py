@@ -9,7 +9,7 @@ from collections import Counter
 from collections.abc import Iterable, Mapping, Sequence
 from functools import reduce
 from operator import or_
-from typing import Any, TypeVar
+from typing import Any
 
 import attrs
 
@@ -38,9 +38,6 @@ from clusterproof.models.kubernetes.setup.workloads import (
 
 CONTROLLER_LABELS = frozenset((*REVISION_LABELS.values(), *identity_labels("", 0)))
 """A built-in controller adds these to the labels of its template."""
-
-Item = TypeVar("Item")
-Rule = TypeVar("Rule", api.PodAffinityTerm, api.TopologySpreadConstraint)
 
 
 @frozen(kw_only=True)
@@ -161,7 +158,7 @@ def rules_about_pods(spec: api.PodSpec) -> list[object]:
     return [*together, *spec.required_pod_anti_affinity, *hard_constraints(spec), *host_ports(spec)]
 
 
-def _without_merged_keys(rule: Rule) -> Rule:
+def _without_merged_keys[Rule: (api.PodAffinityTerm, api.TopologySpreadConstraint)](rule: Rule) -> Rule:
     """The API server copies the values of matchLabelKeys into the selector of a pod's rule.
 
     Source: pkg/registry/core/pod/strategy.go (mutatePodAffinity, mutateTopologySpreadConstraints)
@@ -181,7 +178,7 @@ def certain_tolerations(template: api.PodSpec, successor: api.PodSpec) -> tuple[
     return tuple(each for each in successor.tolerations if each in written or is_for_extended_resource(each, requests))
 
 
-def shared(groups: Iterable[Iterable[Item]]) -> list[Item]:
+def shared[Item](groups: Iterable[Iterable[Item]]) -> list[Item]:
     """The items that all groups have; none without a group."""
     lists = [[*each] for each in groups]
     return [item for first in lists[:1] for item in first if all(item in each for each in lists)]

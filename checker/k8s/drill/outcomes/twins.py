@@ -5,7 +5,6 @@ the same time. If nothing else refers to one, its absence changes nothing: a dra
 """
 
 from collections.abc import Iterator, Mapping
-from typing import TypeVar
 
 import attrs
 
@@ -21,8 +20,6 @@ from clusterproof.models.kubernetes.api import Manifests
 from clusterproof.models.kubernetes.api.refs import Ref
 from clusterproof.models.kubernetes.setup.workloads import full_name, template_of
 from clusterproof.system import Diagnosis
-
-Record = TypeVar("Record", Clause, Reason)
 
 
 def twins_in(cluster: DrilledCluster) -> dict[Application, Application]:
@@ -98,7 +95,7 @@ class Renaming:
         """The same reason for the other Service."""
         return attrs.evolve(self._record(reason), quoted=Diagnosis())
 
-    def _record(self, record: Record) -> Record:
+    def _record[Record: (Clause, Reason)](self, record: Record) -> Record:
         return attrs.evolve(record, about=tuple(self._refs.get(each, each) for each in record.about))
 
 

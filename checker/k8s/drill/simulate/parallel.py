@@ -2,7 +2,6 @@
 
 from collections.abc import Callable, Sequence
 from functools import partial
-from typing import TypeVar
 
 from clusterproof.checker.interrupts import immediate_interrupts
 from clusterproof.checker.search.processes.tasks import Processes, processes_for
@@ -10,9 +9,6 @@ from clusterproof.checker.search.shared.machines import Machines, Share, ShowPro
 from clusterproof.checker.search.shared.time_left import TimeLeft
 from clusterproof.data_classes import define
 from clusterproof.system import Bounds
-
-Task = TypeVar("Task")
-Result = TypeVar("Result")
 
 Progress = Callable[[str, int, int], None]
 """A callback that gets the name of the tasks, the number of finished ones, and their total."""
@@ -30,7 +26,9 @@ class Runner:
     is_nested: bool = False
     """Whether it runs inside a task, so that Ctrl-C has to end that task."""
 
-    def results(self, work: Callable[[Task], Result], tasks: Sequence[Task], what: str) -> list[tuple[Task, Result]]:
+    def results[Task, Result](
+        self, work: Callable[[Task], Result], tasks: Sequence[Task], what: str
+    ) -> list[tuple[Task, Result]]:
         """Each task with its result, in order; some are missing after Ctrl-C."""
         found: dict[int, Result] = {}
         try:
@@ -42,7 +40,7 @@ class Runner:
             self.interrupted = True
         return [(tasks[number], found[number]) for number in sorted(found)]
 
-    def _collect(
+    def _collect[Task, Result](
         self,
         work: Callable[[Task], Result],
         tasks: Sequence[Task],
@@ -67,9 +65,11 @@ class Runner:
         self.interrupted |= processes.interrupted
 
 
-def _numbered(work: Callable[[Task], Result], tasks: Sequence[Task], number: int) -> Result:
+def _numbered[Task, Result](work: Callable[[Task], Result], tasks: Sequence[Task], number: int) -> Result:
     return work(tasks[number])
 
 
-def _run_remotely(work: Callable[[Task], Result], tasks: Sequence[Task], share: Share, _: ShowProgress) -> Result:
+def _run_remotely[Task, Result](
+    work: Callable[[Task], Result], tasks: Sequence[Task], share: Share, _: ShowProgress
+) -> Result:
     return work(tasks[share.number])

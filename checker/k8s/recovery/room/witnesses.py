@@ -165,7 +165,7 @@ class Witnesses:
         model = attrs.evolve(group, objects=tuple(sorted(objects)), workloads=workloads, questions=questions)
         try:
             simulation = simulation_of(plan, model, one_placement())
-        except (UsageError, ManifestError):  # it has more pods than a model allows
+        except UsageError, ManifestError:  # it has more pods than a model allows
             return []
         if simulation.subject.unstarted:
             return []

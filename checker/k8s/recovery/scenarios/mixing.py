@@ -5,7 +5,7 @@ from __future__ import annotations
 from collections.abc import Callable, Iterator, Sequence
 from functools import partial
 from itertools import takewhile
-from typing import Any, TypeVar
+from typing import Any
 
 import attrs
 from hypothesis import strategies as st
@@ -18,8 +18,6 @@ from clusterproof.checker.k8s.recovery.scenarios.stage import FailedRun, Stage
 from clusterproof.checker.k8s.recovery.scenarios.starts import Start
 from clusterproof.checker.k8s.simulator.scenarios import Scenario
 from clusterproof.data_classes import define, frozen
-
-T = TypeVar("T")
 
 DRAWS_PER_RUN = 10
 """Hypothesis may draw this many examples for each that is played."""
@@ -46,7 +44,7 @@ def failing_mix(
 
     @st.composite
     def scenarios(draw: st.DrawFn) -> _Example:
-        def pick(options: Sequence[T]) -> T:
+        def pick[T](options: Sequence[T]) -> T:
             return drawn_option(draw, options)
 
         start = pick(stage.starts.healthy)

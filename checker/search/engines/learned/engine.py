@@ -193,7 +193,7 @@ class _Rounds:
         """The ids that seem to be interchangeable."""
         try:
             return self._found_classes()
-        except (UserCodeError, ImpureError):  # the search reports it with a trace
+        except UserCodeError, ImpureError:  # the search reports it with a trace
             return Classes(of=())
 
     def _found_classes(self) -> Classes:

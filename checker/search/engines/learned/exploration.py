@@ -91,7 +91,7 @@ def explore(
             return None
         try:
             return graph.find_loop(finding)
-        except (UnreachedLoopError, TooManyStatesError, TooManyValuesError, SpecError):
+        except UnreachedLoopError, TooManyStatesError, TooManyValuesError, SpecError:
             unmerged.add(finding.instance)
             return None
 

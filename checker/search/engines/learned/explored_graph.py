@@ -95,7 +95,7 @@ class ExploredGraph:
 
     def may_be_violated(self, findings: Sequence[Finding]) -> bool:
         """Whether a run may break a liveness property about one of the merged ids."""
-        good = np.min([self._good(finding) for finding in findings], axis=0)
+        good = np.minimum.reduce([self._good(finding) for finding in findings])
         given = None
         if findings[0].kind == "leads_to":
             pending = [self._given(finding) & (1 - self._good(finding)) for finding in findings]

@@ -7,7 +7,6 @@ from __future__ import annotations
 
 from collections.abc import Callable, Iterator, Mapping
 from enum import Enum, auto
-from typing import TypeAlias
 
 from clusterproof.data_classes import frozen
 from clusterproof.models.kubernetes.api.refs import Ref
@@ -33,7 +32,7 @@ class GateIf:
     applies: Callable[[object], bool]
 
 
-Entry: TypeAlias = "NoGate | Gate | GateIf | Mapping[str, Entry]"
+type Entry = "NoGate | Gate | GateIf | Mapping[str, Entry]"
 """A gate covers all that is below its field. A list has the entry of its items."""
 
 

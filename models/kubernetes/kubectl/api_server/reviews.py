@@ -25,7 +25,7 @@ def review(body: bytes, resources: Collection[Resource]) -> dict[str, Any]:
     """The answer to a SelfSubjectAccessReview. Raises StatusError."""
     try:
         verb, group, plural = _attributes(body)
-    except (ValueError, LookupError, TypeError, RecursionError):
+    except ValueError, LookupError, TypeError, RecursionError:
         raise bad_request("the body is no SelfSubjectAccessReview") from None
     return {
         "kind": "SelfSubjectAccessReview",

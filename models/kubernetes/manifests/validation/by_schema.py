@@ -128,6 +128,6 @@ def _undecodable(value: Json, schema: Schema) -> str:
     if "format" in schema.rules:
         try:
             decoded(value, schema, [])
-        except (DecodingError, OverflowError):
+        except DecodingError, OverflowError:
             return f"must be {_FORMATS[schema.rules['format']]}"
     return ""

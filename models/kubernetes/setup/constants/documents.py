@@ -3,7 +3,6 @@
 from __future__ import annotations
 
 from collections.abc import Iterable, Mapping, Sequence
-from typing import TypeVar
 
 from clusterproof.groups import grouped
 from clusterproof.models.kubernetes import api
@@ -11,8 +10,6 @@ from clusterproof.models.kubernetes.api.admission import WebhookConfiguration
 from clusterproof.models.kubernetes.api.manifests import DOCUMENT_KINDS, DocumentKind, ModelledObject
 from clusterproof.models.kubernetes.api.refs import qualified
 from clusterproof.models.kubernetes.state.workload_scopes import Document
-
-_Object = TypeVar("_Object", bound=ModelledObject)
 
 
 def documents_of(applied: Sequence[api.Manifests]) -> tuple[Document, ...]:
@@ -72,6 +69,6 @@ def name_of(found: ModelledObject) -> str:
     return f"{found.kind}/{name}" if isinstance(found, api.CustomResource) else name
 
 
-def versions_of(objects: Iterable[_Object]) -> dict[str, list[_Object]]:
+def versions_of[Object: ModelledObject](objects: Iterable[Object]) -> dict[str, list[Object]]:
     """The manifests of objects of one kind by name, in the order in which they may be applied."""
     return grouped((name_of(each), each) for each in objects)

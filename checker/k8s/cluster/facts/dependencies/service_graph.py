@@ -41,7 +41,7 @@ def read_service_graph(file: str) -> list[Call]:
     text = read_text(Path(file))
     try:
         calls = list(_calls_in_json(json.loads(text), Source(file, 1)))
-    except (ValueError, RecursionError):
+    except ValueError, RecursionError:
         calls = list(_calls_in_metrics(text, file))
     if not calls:
         formats = f"the JSON of Jaeger's /api/dependencies, or the metric {METRIC} as text or as JSON of Prometheus"

@@ -22,7 +22,7 @@ WEAK, STRONG = 1, 2
 
 def fairness_codes(graph: CompressedGraph, fairness: Mapping[int, Fairness]) -> NDArray[np.uint8]:
     """The fairness of each label of the graph: WEAK, STRONG or 0."""
-    codes = np.zeros(max(graph.labels.max(initial=-1), *fairness, -1) + 1, np.uint8)
+    codes = np.zeros(max(int(graph.labels.max(initial=-1)), *fairness, -1) + 1, np.uint8)
     for label, kind in fairness.items():
         codes[label] = STRONG if kind is Fairness.STRONG else WEAK
     return codes

@@ -17,8 +17,7 @@ Every violation is searched again from a reachable state, to get a real countere
 
 from __future__ import annotations
 
-from collections.abc import Iterator, Mapping
-from typing import Generic
+from collections.abc import Hashable, Iterator, Mapping
 
 import numpy as np
 from attrs import evolve
@@ -37,7 +36,7 @@ from clusterproof.checker.search.engines.learned.graphs.compiled_liveness import
 from clusterproof.checker.search.engines.learned.graphs.compressed_graph import CompressedGraph
 from clusterproof.checker.search.engines.learned.graphs.distances import Pending
 from clusterproof.checker.search.engines.learned.graphs.fair_components import nearest_terminal
-from clusterproof.checker.search.engines.learned.graphs.unfolding import FullStates, Key, Unfolded, check_symmetric
+from clusterproof.checker.search.engines.learned.graphs.unfolding import FullStates, Unfolded, check_symmetric
 from clusterproof.checker.search.graphs.lasso import Steps
 from clusterproof.checker.search.graphs.liveness import FairRun, steps_along
 from clusterproof.checker.search.graphs.stalling import Stalling
@@ -55,7 +54,7 @@ class UnreachedLoopError(Exception):
 
 
 @frozen(kw_only=True, eq=False)
-class _Search(Generic[Key]):
+class _Search[Key: Hashable]:
     """A `LoopQuery` on the quotient, with the full states behind it."""
 
     query: LoopQuery
@@ -78,7 +77,7 @@ class _Candidate:
     """The length of stem and loop."""
 
 
-def find_violation(
+def find_violation[Key: Hashable](
     kind: str,
     graph: CompressedGraph,
     full: FullStates[Key],
@@ -117,7 +116,7 @@ def may_be_violated(
     return has_cycle or nearest_terminal(graph, query.codes, query.wanted, query.costs) >= 0
 
 
-def _find(search: _Search[Key]) -> _Candidate | None:
+def _find[Key: Hashable](search: _Search[Key]) -> _Candidate | None:
     """The shortest fair run among some candidates: first terminal states and exact components, then unfolded ones."""
     query, cycles, costs = search.query, search.query.cycles, search.query.costs
     unfolded = renamed_inside(query.graph, cycles) if search.full.commutes else np.ones(len(cycles), np.bool_)
@@ -135,7 +134,7 @@ def _find(search: _Search[Key]) -> _Candidate | None:
     return best
 
 
-def _find_unfolded(search: _Search[Key], components: Components) -> _Candidate | None:
+def _find_unfolded[Key: Hashable](search: _Search[Key], components: Components) -> _Candidate | None:
     """Unfold some components, and find a short fair run in them."""
     group = components.numbers(search.query.graph.states)
     if search.full.commutes:
@@ -152,7 +151,7 @@ def _find_unfolded(search: _Search[Key], components: Components) -> _Candidate |
     return _Candidate(numbers[0], numbers, int(search.query.costs[numbers[0]]) + len(found.loop))
 
 
-def _query(search: _Search[Key], unfolded: Unfolded[Key], costs: NDArray[np.int32]) -> LoopQuery:
+def _query[Key: Hashable](search: _Search[Key], unfolded: Unfolded[Key], costs: NDArray[np.int32]) -> LoopQuery:
     stalling = search.query.stalling
     return LoopQuery(
         graph=unfolded.graph,
@@ -164,7 +163,7 @@ def _query(search: _Search[Key], unfolded: Unfolded[Key], costs: NDArray[np.int3
     )
 
 
-def _counterexample(search: _Search[Key], stem: list[int], found: _Candidate) -> FairRun[Key]:
+def _counterexample[Key: Hashable](search: _Search[Key], stem: list[int], found: _Candidate) -> FairRun[Key]:
     """Turn a candidate into a run from a reachable state through the same orbits.
 
     stem: the quotient states from the beginning of the path to the entry of the loop.
@@ -178,7 +177,9 @@ def _counterexample(search: _Search[Key], stem: list[int], found: _Candidate) ->
     raise UnreachedLoopError("a fair run breaks the property, perhaps from a state that cannot be reached")
 
 
-def _counterexample_within(search: _Search[Key], stem: list[int], orbits: list[int]) -> FairRun[Key] | None:
+def _counterexample_within[Key: Hashable](
+    search: _Search[Key], stem: list[int], orbits: list[int]
+) -> FairRun[Key] | None:
     """A violation that stays within the orbits of the stem and these orbits; None if there is none."""
     group = np.full(search.query.graph.states, -1, np.int32)
     group[stem + orbits] = 0

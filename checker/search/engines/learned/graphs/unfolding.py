@@ -10,7 +10,7 @@ from __future__ import annotations
 
 from array import array
 from collections.abc import Hashable, Iterable, Sequence
-from typing import Generic, Protocol, TypeVar
+from typing import Protocol
 
 import numpy as np
 from numpy.typing import NDArray
@@ -19,11 +19,8 @@ from clusterproof.checker.search.engines.learned.graphs.compressed_graph import 
 from clusterproof.data_classes import frozen
 from clusterproof.errors import SpecError
 
-Key = TypeVar("Key", bound=Hashable)
-"""Identifies a full state."""
 
-
-class FullStates(Protocol[Key]):
+class FullStates[Key: Hashable](Protocol):
     """The states behind a symmetry quotient."""
 
     commutes: bool
@@ -56,7 +53,7 @@ class FullStates(Protocol[Key]):
 
 
 @frozen(kw_only=True, eq=False)
-class Unfolded(Generic[Key]):
+class Unfolded[Key: Hashable]:
     """Full states and the steps between them. One additional, unexpanded state stands for all others."""
 
     graph: CompressedGraph
@@ -101,7 +98,7 @@ class Unfolded(Generic[Key]):
         return np.append(states[self.numbers], np.uint8(0))
 
 
-def check_symmetric(
+def check_symmetric[Key: Hashable](
     full: FullStates[Key], unfolded: Unfolded[Key], given: NDArray[np.uint8] | None, good: NDArray[np.uint8]
 ) -> None:
     """Raise SpecError if a property differs between a full state and its representative.

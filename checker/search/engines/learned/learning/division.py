@@ -65,7 +65,7 @@ def _widths(compiled: Compiled, until: float) -> dict[Instance, int]:
     try:
         for _ in sampled_rows(compiled, SAMPLED, random.Random(0), until):  # noqa: S311  (a sample, not a secret)
             pass
-    except (SpecError, UserCodeError, ImpureError, IndivisibleError):  # the search reports errors with a trace
+    except SpecError, UserCodeError, ImpureError, IndivisibleError:  # the search reports errors with a trace
         return {}
     finally:
         compiled.evaluate_with = evaluate

@@ -5,16 +5,12 @@ Buckets follow the order of fingerprints, so each thread can own a contiguous ra
 
 from __future__ import annotations
 
-from typing import TypeVar
-
 import numpy as np
 from numpy.typing import NDArray
 
 from clusterproof.checker.search.engines.learned.loops.kernel import Steps, Table
 from clusterproof.checker.search.engines.learned.machine_code.machine_code import compiled, subroutine
 from clusterproof.checker.search.engines.learned.machine_code.prefetching import prefetch
-
-Fingerprint = TypeVar("Fingerprint", np.uint64, NDArray[np.uint64])
 
 SHARDS = 128
 """The number of equal ranges of buckets. Each thread owns some of them."""
@@ -37,7 +33,7 @@ def nonzero(fingerprint: np.uint64) -> np.uint64:
 
 
 @subroutine
-def home(fingerprint: Fingerprint, size: np.uint64) -> Fingerprint:
+def home[Fingerprint: (np.uint64, NDArray[np.uint64])](fingerprint: Fingerprint, size: np.uint64) -> Fingerprint:
     """The bucket at which probing begins: about `fingerprint * size / 2**64`.
 
     So a table may have any size up to 2**33, and rehashing reads and writes it sequentially.
@@ -48,7 +44,7 @@ def home(fingerprint: Fingerprint, size: np.uint64) -> Fingerprint:
 
 
 @subroutine
-def upper_half(fingerprint: Fingerprint) -> Fingerprint:
+def upper_half[Fingerprint: (np.uint64, NDArray[np.uint64])](fingerprint: Fingerprint) -> Fingerprint:
     """The stored half of a second fingerprint. With the first one, these 96 bits suffice for any search."""
     half: Fingerprint = fingerprint >> np.uint64(32)
     return half

@@ -11,14 +11,13 @@ from collections.abc import Callable, Iterator, Sequence
 from functools import cached_property
 from pathlib import Path
 from types import FunctionType
-from typing import Any, TypeVar, cast
+from typing import Any, cast
 
 import numpy as np
 
 from clusterproof.checker.search.engines.learned.machine_code import code_store, shipped_code, sources
 from clusterproof.checker.search.engines.learned.machine_code.model_hash import digest
 
-Function = TypeVar("Function", bound=Callable[..., Any])
 Entry = Callable[[Any, Any, Any], int]
 """The signature of machine code: it takes two unused pointers and the argument words, and returns 0."""
 
@@ -32,7 +31,7 @@ RESULTS = {"None": 0, "int": 1, "tuple[int, int]": 2}
 """The allowed return annotations of compiled functions, each with its number of result words."""
 
 
-def compiled(function: Function) -> Function:
+def compiled[Function: Callable[..., Any]](function: Function) -> Function:
     """Decorate a function that runs as machine code.
 
     It takes integers, contiguous arrays of numbers, named tuples of these, and None for missing values. It must not use
@@ -41,7 +40,7 @@ def compiled(function: Function) -> Function:
     return cast("Function", MachineCode(cast("FunctionType", function)))
 
 
-def subroutine(function: Function) -> Function:
+def subroutine[Function: Callable[..., Any]](function: Function) -> Function:
     """Decorate a function that compiled functions may call. Python can still call it as it is."""
     SUBROUTINES.append(cast("FunctionType", function))
     return function

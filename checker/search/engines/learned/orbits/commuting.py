@@ -33,7 +33,7 @@ def compare_action(renamer: Renamer, row: str, instance: Instance, known: Evalua
         if not same:
             with renamer.handing_out():
                 renamed = compiled.evaluate(there, target)
-    except (SpecError, UserCodeError, ImpureError):
+    except SpecError, UserCodeError, ImpureError:
         return None
     if bool(known.exhausted) != bool(renamed.exhausted) or len(known.outcomes) != len(renamed.outcomes):
         return None
@@ -92,7 +92,7 @@ def compare_property(
         by = renamer.instance(step).info if step else None
         there = renamer.row(row)
         renamed = renamer.compiled.judge(target, there, None if after is None else renamer.row(after), by)
-    except (SpecError, UserCodeError, ImpureError):
+    except SpecError, UserCodeError, ImpureError:
         return None
     if known.response != renamed.response or _claims(known, renamer.renaming) != _claims(renamed, {}):
         return None

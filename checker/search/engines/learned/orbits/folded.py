@@ -115,7 +115,7 @@ def _hints(where: Callable[..., int]) -> tuple[Any, ...]:
     """The types of the parameters in order; None for one without an annotation."""
     try:
         hints = typing.get_type_hints(where)
-    except (NameError, TypeError):
+    except NameError, TypeError:
         hints = {}
     code = where.__code__
     return tuple(hints.get(name) for name in code.co_varnames[: code.co_argcount])

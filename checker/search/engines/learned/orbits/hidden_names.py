@@ -147,7 +147,7 @@ class HiddenNames:
                 claims = tuple((evolve(made, about=masks.reveal(made.about)), slots) for made, slots in found.claims)
                 found = evolve(found, claims=claims)
             return None if masks.is_refused else comparable(found)
-        except (NameNeeded, SpecError, UserCodeError):
+        except NameNeeded, SpecError, UserCodeError:
             return None
         finally:
             reads.update(dict.fromkeys(self._evaluator.recorder.all_reads()))

@@ -211,7 +211,7 @@ class _Collection(_Mask):
                 self._masks.refuse_new_ids()
 
     def get(self, key: Any, default: Any = None) -> Any:
-        return self[key] if key in self else default  # noqa: SIM401  (this is get)
+        return self[key] if key in self else default
 
     def items(self) -> ItemsView[Any, Any]:
         return ItemsView(cast("Any", self))

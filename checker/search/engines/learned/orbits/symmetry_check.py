@@ -12,7 +12,7 @@ from __future__ import annotations
 from collections import Counter
 from collections.abc import Callable, Iterator, Sequence
 from contextlib import contextmanager
-from typing import Any, TypeVar
+from typing import Any
 
 from attrs import evolve, field
 
@@ -55,7 +55,6 @@ MAX_CACHED = 1 << 15
 """The number of comparisons after which the cache of their evaluations is emptied."""
 
 Function = Action[Any] | Property[Any]
-Known = TypeVar("Known", Evaluation, Judgement)
 
 
 @define(eq=False)
@@ -95,7 +94,7 @@ class SymmetryCheck:
         if len(self.classes.of) == 1:  # the joint rotations of several classes form no group
             self._representatives = RepresentativeCache(self.compiled, self.classes.of[0])
 
-    def completed(
+    def completed[Known: (Evaluation, Judgement)](
         self, row: str, instance: Instance | PropertyInstance, function: object, known: Known, more: tuple[int, ...]
     ) -> Known:
         """The result of a function as trees may store it: with its extra reads, and only with plain folds."""
@@ -151,7 +150,7 @@ class SymmetryCheck:
         self._raise_if_failing(instance, failing)
         return extra_reads
 
-    def _compare(
+    def _compare[Known: (Evaluation, Judgement)](
         self,
         call: Call,
         given: Sequence[ClassId],
@@ -194,7 +193,7 @@ class SymmetryCheck:
         if (found := cache.checked.find(other.first.number, there)) is None:
             try:
                 done = self.compiled.evaluate(there, other.first)
-            except (SpecError, UserCodeError, ImpureError):  # it raised nothing for the other id
+            except SpecError, UserCodeError, ImpureError:  # it raised nothing for the other id
                 self._raise_if_failing(other.first, [(cache.id_class, other.renamer)])
                 raise
             found = done.also_reading(self._check_action(there, other.first, done, cache.rotations()))

@@ -61,7 +61,7 @@ class ValueHashes:
             self._members.setdefault(id(hints), (hints, {}))[1].update(
                 (token_of(part), self._of_part(part, types)) for part, types in parts
             )
-            total: Hashes = inner.sum(axis=0)
+            total: Hashes = inner.sum(axis=0, dtype=np.uint64)
             return total + np.uint64(self._number(frozenset))
         if len(self._factors) < len(parts):
             self._factors = scrambled(np.arange(2 * len(parts), dtype=np.uint64) + _POSITIONS) | np.uint64(1)

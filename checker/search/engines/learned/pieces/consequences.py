@@ -182,7 +182,7 @@ class _Deadline:
             code = compiled.deadline_in(row, self.instance, evaluate)
         except ImpureError:
             raise
-        except (SpecError, UserCodeError):
+        except SpecError, UserCodeError:
             return reads | dict.fromkeys(compiled.evaluator.recorder.all_reads()), None, (1, ANSWER, 0)
         return (*reads, slot), None, (1, self.following, 1, slot, ord(code))
 

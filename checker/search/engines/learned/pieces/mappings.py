@@ -62,7 +62,7 @@ class _Map:
         cache, offset = self.cache, len(row) * (self.variable == AFTER)
         try:
             image = self.images.of(self.mapping, after if offset else row)
-        except (UserCodeError, ImpureError):  # the whole function reports it
+        except UserCodeError, ImpureError:  # the whole function reports it
             return [slot + offset for slot in self.images.compiled.evaluator.recorder.all_reads()], None, ASK_WHOLE
         writes = cache.first_variable + self.variable, cache.variables.number(image.row)
         return [slot + offset for slot in image.reads], None, (1, self.following, 1, *writes)
@@ -88,7 +88,7 @@ class _Claims:
         reads = [cache.first_variable + each for each in (BEFORE, AFTER)[: self.states]]
         try:
             claims = [*self.through.claims(*[cache.variables.stored[registers[each]] for each in reads])]
-        except (SpecError, UserCodeError):
+        except SpecError, UserCodeError:
             return reads, None, ASK_WHOLE
         notes = self.statements.claims.extended(0, [(made.holds, made.says) for made in claims])
         return reads, None, (1, ANSWER, 1, cache.notes, notes)

@@ -158,7 +158,7 @@ class StatementPiece(BatchPiece):
                 )
             except UnstorableError:
                 leaves.append((1, function.piece(self.point, to_the_end=True), 0))
-            except (Exception, SystemExit, Disabled, PoolExhausted, UnknownCode):  # noqa: BLE001  (see ASK_WHOLE)
+            except Exception, SystemExit, Disabled, PoolExhausted, UnknownCode:  # noqa: BLE001  (see ASK_WHOLE)
                 leaves.append(ASK_WHOLE)
             if moved or used or frozen or hashed:
                 drafts.reset()

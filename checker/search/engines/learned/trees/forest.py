@@ -98,7 +98,7 @@ class Forest:
         self.roots[:] = HOLE
         self.roots[self.direct] = DIRECT + np.arange(len(self.direct))
         self.nodes = np.full(4096, HOLE, np.int64)
-        self._node_view = memoryview(self.nodes)  # type: ignore[arg-type]
+        self._node_view = memoryview(self.nodes)
         self._used = 0
         self._positions = {}
         before, columns = self.columns.column_of, len(self.columns.slots)
@@ -211,7 +211,7 @@ class Forest:
             larger = np.full(max(2 * len(self.nodes), self._used), HOLE, np.int64)
             larger[:start] = self.nodes[:start]
             self.nodes = larger
-            self._node_view = memoryview(larger)  # type: ignore[arg-type]
+            self._node_view = memoryview(larger)
         return start << COLUMN_BITS | column
 
     def _impure(self, root: int) -> ImpureError:
