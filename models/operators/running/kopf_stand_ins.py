@@ -10,7 +10,6 @@ from typing import Any
 import kopf
 
 from clusterproof.models.operators.api_server import Request, Response
-from clusterproof.models.operators.running.kopf_versions import kopf_version
 from clusterproof.models.operators.running.sandbox import entered_sandbox
 from clusterproof.models.operators.transports.http_libraries import AiohttpResponse
 from clusterproof.models.operators.world import BEGINNING
@@ -20,7 +19,6 @@ MAX_RETRIES = 5
 """A handler that takes `retry`, `started` or `runtime` sees them grow up to this retry. Then a day has passed."""
 
 _BEGINNING = datetime.fromtimestamp(BEGINNING, UTC)
-_HAS_TIME_ZONES = kopf_version() >= (1, 37)
 
 
 class Context:
@@ -90,7 +88,7 @@ def _parsed(text: str) -> datetime:
 
 
 def _written(time: datetime) -> str:
-    return time.replace(tzinfo=UTC if _HAS_TIME_ZONES else None).isoformat(timespec="microseconds")
+    return time.replace(tzinfo=UTC).isoformat(timespec="microseconds")
 
 
 def _now() -> datetime:

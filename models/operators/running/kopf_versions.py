@@ -7,7 +7,7 @@ import re
 
 from clusterproof.errors import SpecError
 
-OLDEST, NEWEST = (1, 36), (1, 45)
+OLDEST, NEWEST = (1, 37), (1, 45)
 """Older versions cannot be imported by the Pythons that clusterproof runs on."""
 
 

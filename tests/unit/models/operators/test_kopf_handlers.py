@@ -463,10 +463,10 @@ def test_operator_defines_its_kinds(kopf_system):
     assert "monitors.other.example.org has a made-up CRD" in assumed
 
 
-@pytest.mark.parametrize("version", ["1.35.6", "1.46.0"])
+@pytest.mark.parametrize("version", ["1.36.2", "1.46.0"])
 def test_other_versions_of_kopf_are_refused(kopf_system, monkeypatch, version):
     """One line says which versions work."""
     monkeypatch.setattr("importlib.metadata.version", lambda _name: version)
 
-    with pytest.raises(SpecError, match=rf"^kopf {version} is not supported, only 1.36 to 1.45: pip install .*$"):
+    with pytest.raises(SpecError, match=rf"^kopf {version} is not supported, only 1.37 to 1.45: pip install .*$"):
         kopf_system(CORRECT["a heartbeat"], [new()])
