@@ -7,6 +7,7 @@ Source: https://helm.sh/docs/topics/charts/#schema-files
 
 from __future__ import annotations
 
+import gzip
 import json
 import re
 import tarfile
@@ -53,7 +54,8 @@ class _Search:
         if stream is not None and SCHEMA in name:
             json.loads(stream.read() or "{}", object_pairs_hook=_check)
         elif stream is not None and PACKED in name:
-            with tarfile.open(fileobj=stream, mode="r|gz") as archive:
+            # Helm reads all members of a gzip file, but the mode "r|gz" ends after the first.
+            with gzip.open(stream) as tar, tarfile.open(fileobj=tar, mode="r|") as archive:
                 for member in archive:
                     self.read(member.name, archive.extractfile(member) if member.isfile() else None, member.size)
 
