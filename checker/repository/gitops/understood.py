@@ -14,7 +14,7 @@ from clusterproof.models.kubernetes.api import Source
 from clusterproof.models.kubernetes.api.omissions import Omission, Reason
 from clusterproof.models.kubernetes.manifests.resources import Resource
 
-type Understood = "Mapping[str, Understood | None]"
+type Understood = Mapping[str, Understood | None]
 """The fields of a mapping, or of each item of a list. None: everything below the field."""
 
 

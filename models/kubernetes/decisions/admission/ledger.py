@@ -32,7 +32,7 @@ class GateIf:
     applies: Callable[[object], bool]
 
 
-type Entry = "NoGate | Gate | GateIf | Mapping[str, Entry]"
+type Entry = NoGate | Gate | GateIf | Mapping[str, Entry]
 """A gate covers all that is below its field. A list has the entry of its items."""
 
 
