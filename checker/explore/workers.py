@@ -22,7 +22,7 @@ from attrs import field
 
 from clusterproof.checker import work_clock
 from clusterproof.checker.explore.rounds import Rounds, WalkReport
-from clusterproof.checker.search.processes.children import ignore_ctrl_c
+from clusterproof.checker.search.processes.children import forking, ignore_ctrl_c
 from clusterproof.checker.search.processes.tasks import processes_for, start_method
 from clusterproof.checker.search.shared.memory import free_bytes, resident_bytes
 from clusterproof.data_classes import define
@@ -96,7 +96,7 @@ class Workers:
         for number in range(1, count):
             self._pipes[number], sending = multiprocessing.Pipe(duplex=False)
             child = multiprocessing.get_context("fork").Process(target=self._serve, args=(number, count, sending))
-            with sending:
+            with sending, forking():
                 child.start()
             self._children.append(child)
         own, due = self._share(0, count), 0.0

@@ -2,10 +2,10 @@
 
 from __future__ import annotations
 
-import traceback
+import sys
 from collections.abc import Iterable, Sequence
 from contextlib import chdir
-from types import EllipsisType
+from types import CodeType, EllipsisType
 from typing import TYPE_CHECKING, Any
 
 from clusterproof.checker.check.complete import AUTO_ORDERS, check_system
@@ -133,7 +133,7 @@ def explore(
     notes = [row("seed", f"{seed}; explore(..., seed={seed}) repeats this search")]
     database = conventions.default_database() if isinstance(database, EllipsisType) else database
     if database is not None:
-        database = DatabaseSection(database, _key_of_test(traceback.extract_stack(limit=2)[0]))
+        database = DatabaseSection(database, _key_of_test(sys._getframe(1).f_code))  # noqa: SLF001  (documented)
     if source := source_of(system):
         from clusterproof.checker.running.one_search import OneSearch
 
@@ -212,9 +212,9 @@ def _require_count(examples: object) -> None:
         raise UsageError(f"examples: {examples!r} is not a positive whole number; write one, such as 100")
 
 
-def _key_of_test(caller: traceback.FrameSummary) -> bytes:
+def _key_of_test(caller: CodeType) -> bytes:
     """Tells the examples of one test from the others in a database."""
-    test = current_test().name or f"{caller.filename}::{caller.name}"
+    test = current_test().name or f"{caller.co_filename}::{caller.co_name}"
     return f"{test!a}\0".encode()
 
 

@@ -20,7 +20,7 @@ from attrs import field
 
 from clusterproof.checker import work_clock
 from clusterproof.checker.interrupts import Interrupts, immediate_interrupts, was_interrupted
-from clusterproof.checker.search.processes.children import WATCHER, ignore_ctrl_c
+from clusterproof.checker.search.processes.children import WATCHER, forking, ignore_ctrl_c
 from clusterproof.data_classes import define
 
 __all__ = ["BrokenProcessPool", "ProcessPool"]
@@ -59,7 +59,8 @@ class ProcessPool[Task, Result]:
             while True:
                 for task in () if self.interrupted else islice(tasks, self.max_processes - len(running)):
                     self.begun.append(task)
-                    running[pool.submit(_run_task, task)] = task
+                    with forking():
+                        running[pool.submit(_run_task, task)] = task
                 if not running:
                     return
                 for each in self._finished(running, others):

@@ -159,3 +159,18 @@ def test_how_many_processes(monkeypatch: pytest.MonkeyPatch) -> None:
     monkeypatch.setattr("clusterproof.checker.search.processes.tasks.start_method", lambda: "spawn")
 
     assert [processes_for(*each) for each in ((0, 4), (3, 4), (9, 4), (999, 999))] == [1, 3, 4, MAX_PROCESSES]
+
+
+@pytest.mark.slow
+def test_a_foreign_thread_is_no_error() -> None:
+    """Children start although warnings are errors and a thread waits, as in a worker of pytest-xdist."""
+    program = (
+        "import _thread, time\n"
+        "from clusterproof.checker.search.processes.tasks import Processes\n"
+        "_thread.start_new_thread(time.sleep, (600,))\n"
+        "print(sorted(Processes(work=abs, max_processes=2).run([-1, -2])))"
+    )
+
+    printed = subprocess.check_output([sys.executable, "-W", "error", "-c", program], text=True, timeout=120)
+
+    assert printed == "[(-2, 2), (-1, 1)]\n"

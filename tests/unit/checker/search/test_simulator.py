@@ -8,6 +8,7 @@ from typing import NewType
 import pytest
 
 from clusterproof import Component, Map, SpecError, System, Table, Timer, choose, require, state
+from clusterproof.checker.search.processes.children import forking
 from clusterproof.checker.search.simulator.records import Change, OutOfIdsError, StepLimitError
 from clusterproof.checker.search.simulator.simulator import Simulator
 
@@ -186,7 +187,8 @@ def test_worlds_are_independent_and_survive_a_fork() -> None:
     simulator.run(until=11)
     results = context.SimpleQueue()
     child = context.Process(target=lambda: results.put((ovens_of(simulator), simulator.steps)))
-    child.start()
+    with forking():
+        child.start()
     ovens_of(bakery(), seed=5)
 
     assert results.get() == (ovens_of(simulator), simulator.steps) == (ovens_of(bakery()), 7)
