@@ -6,7 +6,7 @@ import inspect
 import typing
 from collections.abc import Callable, Iterator, Sequence
 from types import FunctionType
-from typing import Any, Concatenate, Literal, overload
+from typing import Any, Concatenate, Generic, Literal, TypeVar, overload
 
 from attrs import field
 
@@ -141,8 +141,12 @@ class Through:
     """Takes the row of each image."""
 
 
+# No field names the state, so a type checker would infer a variance that accepts the property of any other state.
+S_contra = TypeVar("S_contra", contravariant=True)
+
+
 @define(eq=False, kw_only=True)
-class Property[S]:
+class Property(Generic[S_contra]):  # noqa: UP046  (see above)
     """A statement about all executions, for `System(properties=[...])`. Decorators such as `@always` create it.
 
     If the function has parameters after the state, each combination of arguments gets its own verdict.

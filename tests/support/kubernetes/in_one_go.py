@@ -56,6 +56,8 @@ def compared_cluster(system: System, max_states: int) -> Comparison:
 
 def compared(system: System, plain: Sequence[FirstSteps], max_states: int) -> Comparison:
     """Compare a proof with one under the plain declarations. Raises what `proof_of` raises."""
+    if system.termination is None:
+        raise DeclinedError("the placements of the first deployment are not all known")
     compiled = Compiled(system)
     properties = Obligations.of(compiled, None).open
     declared = declarations(compiled, properties)
