@@ -3,8 +3,9 @@
 from __future__ import annotations
 
 import dis
-from collections.abc import Callable, Iterator
+from collections.abc import Callable, Iterator, Sequence
 from functools import lru_cache
+from itertools import pairwise
 from types import FunctionType
 from typing import Any
 
@@ -35,12 +36,34 @@ def compared_with(function: FunctionType, field: str) -> Iterator[object]:
     defaults = {name: each.default for name, each in signature_of(function).parameters.items()}
     variables = {**outer_names(function), **defaults}
     for comparison in (each for each in instructions if each.opname in ("COMPARE_OP", "CONTAINS_OP")):
-        loads = [each for each in instructions if each.opname.startswith("LOAD_") and _is_part(each, comparison)]
-        if any((each.opname, each.argval) == ("LOAD_ATTR", field) for each in loads):
-            for each in (each for each in loads if each.opname != "LOAD_ATTR"):
-                is_variable = each.opname != "LOAD_CONST" and isinstance(each.argval, str)
-                value = variables.get(each.argval) if is_variable else each.argval
+        loads = [*_loads_in(comparison, instructions)]
+        if ("LOAD_ATTR", field) in loads:
+            for operation, argument in (each for each in loads if each[0] != "LOAD_ATTR"):
+                is_variable = operation != "LOAD_CONST" and isinstance(argument, str)
+                value = variables.get(argument) if is_variable else argument
                 yield from value if isinstance(value, tuple | list | set | frozenset) else (value,)
+
+
+def _loads_in(comparison: dis.Instruction, instructions: Sequence[dis.Instruction]) -> Iterator[tuple[str, Any]]:
+    """The operation and the argument of each load in the source text of a comparison.
+
+    Python joins two accesses to local variables into one instruction, which has only the position of the first. So
+    the second may begin the comparison although the instruction lies before it.
+    """
+    for each, following in pairwise(instructions):
+        is_joined = "LOAD_FAST" in each.opname and isinstance(each.argval, tuple)
+        if is_joined and _is_part(each, comparison):
+            yield from (("LOAD_FAST", name) for name in each.argval)
+        elif is_joined and _is_part(following, comparison) and not _begins(following, comparison):
+            yield "LOAD_FAST", each.argval[1]
+        elif each.opname.startswith("LOAD_") and _is_part(each, comparison):
+            yield each.opname, each.argval
+
+
+def _begins(instruction: dis.Instruction, comparison: dis.Instruction) -> bool:
+    """Whether an instruction loads the first variable or constant of a comparison."""
+    is_load = instruction.opname.startswith("LOAD_") and instruction.opname != "LOAD_ATTR"
+    return is_load and _span(instruction)[0] == _span(comparison)[0]
 
 
 def _is_part(inner: dis.Instruction, outer: dis.Instruction) -> bool:

@@ -7,6 +7,7 @@ options has no side effect, which every evaluation checks.
 
 from __future__ import annotations
 
+import gc
 from collections.abc import Callable, Iterable, Iterator
 from enum import Enum
 from functools import lru_cache
@@ -18,7 +19,7 @@ from clusterproof.runtime.records import parts_of
 from clusterproof.runtime.rewriting import closure_of, instructions_in
 from clusterproof.state_class import View
 
-_STORES = {"STORE_DEREF", "STORE_GLOBAL", "STORE_NAME", "STORE_ATTR", "STORE_SUBSCR"}
+_STORES = {"STORE_DEREF", "STORE_GLOBAL", "STORE_NAME", "STORE_ATTR", "STORE_SUBSCR", "STORE_SLICE"}
 _FIXED = (str, bytes, int, float, range, Enum, type)
 
 
@@ -66,9 +67,11 @@ def member_iterator_of(options: Iterable[Any]) -> MemberIterator | None:
     if isinstance(options, GeneratorType):
         frame = options.gi_frame if getgeneratorstate(options) == GEN_CREATED else None
         known = {} if frame is None else dict(frame.f_locals)
-        found = known.pop(".0", None)
-        if _remembers(options.gi_code) or not all(map(_is_fixed, known.values())):
+        is_expression = known.pop(".0", None) is not None
+        if not is_expression or _remembers(options.gi_code) or not all(map(_is_fixed, known.values())):
             return None
+        # In Python 3.15, the variable ".0" is the collection, and only the generator's stack holds the iterator.
+        found = next((each for each in gc.get_referents(options) if isinstance(each, MemberIterator)), None)
     return found if isinstance(found, MemberIterator) and found.is_new else None
 
 

@@ -17,6 +17,7 @@ from clusterproof.checker.search.engines.choice import ENGINES
 from clusterproof.checker.search.engines.learned import splitting
 from clusterproof.checker.search.engines.learned.learning.division import Division
 from clusterproof.checker.search.shared.options import Options
+from clusterproof.runtime.action_parts import uses_fixed_values
 from clusterproof.runtime.compiled import Compiled
 from clusterproof.runtime.split_system import SplitSystem
 
@@ -24,6 +25,7 @@ Key = NewType("Key", int)
 Name = NewType("Name", str)
 Plan = NewType("Plan", tuple[int, int, int, int])
 KEYS = tuple(map(Key, range(4)))
+SEEN: list[int] = []
 
 
 @state
@@ -161,3 +163,13 @@ def test_only_choices_among_members_are_divided(way, parts):
     divided = Division.of(SplitSystem(compiled.system, compiled, {}), Options())
 
     assert len(divided.parts(compiled.instances[0])) == parts
+
+
+def test_an_assignment_to_a_slice_is_a_memory():
+    """A condition that assigns to a slice may treat a member differently after others."""
+
+    def is_first(member):
+        SEEN[len(SEEN) :] = [member]
+        return len(SEEN) == 1
+
+    assert not uses_fixed_values(is_first)

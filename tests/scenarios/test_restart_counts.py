@@ -35,8 +35,29 @@ def by_helper(c: Cluster) -> Claims:
     yield claim(not any(map(is_flapping, c.pods.values())), "few")
 
 
+def flapping_ones(pods, limit=10):
+    return [limit <= each.restarts for each in pods]
+
+
+def by_comprehension(c: Cluster) -> Claims:
+    yield claim(not any(flapping_ones(c.pods.values())), "few")
+
+
+def with_verdict(pod, limit=10):
+    return pod, limit <= pod.restarts
+
+
+def after_a_variable(c: Cluster) -> Claims:
+    yield claim(not any(with_verdict(each)[1] for each in c.pods.values()), "few")
+
+
+def beside_a_limit(pod, limit=10):
+    return pod, limit, pod.restarts <= 5
+
+
 def highest(c: Cluster) -> Claims:
     yield claim(len(c.pods) < LIMIT and all(each.restarts <= 5 for each in c.pods.values()), "few")
+    yield claim(all(beside_a_limit(each)[2] for each in c.pods.values()), "few beside a limit")
 
 
 def by_own_field(c: Counting) -> Claims:
@@ -48,7 +69,7 @@ def crashing(function, crashes):
     return system_from(manifests=workload(replicas=1), properties=[always(function)], faults=faults)
 
 
-@pytest.mark.parametrize("function", [by_constant, by_global, by_helper])
+@pytest.mark.parametrize("function", [by_constant, by_global, by_helper, by_comprehension, after_a_variable])
 def test_a_number_beyond_the_count_is_refused(function):
     """Eleven crashes would break each of these claims in a real cluster, but not in the model."""
     with pytest.raises(UsageError, match=f"compares restarts with 10, but the model counts only to {MAX_RESTARTS}"):

@@ -82,7 +82,7 @@ def test_an_exception_is_raised_here(tmp_path: Path, method: str) -> None:
     """If a task fails in another process, the caller gets its exception."""
     _, errors = said(tmp_path, method, "answer(share, 2, (1, 0))")
 
-    assert errors.strip().endswith("ZeroDivisionError: integer division or modulo by zero")
+    assert errors.strip().endswith("ZeroDivisionError: division by zero")
 
 
 @pytest.mark.slow
