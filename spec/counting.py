@@ -21,6 +21,7 @@ from clusterproof.data_classes import frozen
 from clusterproof.errors import SpecError
 from clusterproof.runtime.external_inputs import is_built_in
 from clusterproof.runtime.folds import Fold, FoldPart, code_key
+from clusterproof.runtime.newer_python import LAZY_IMPORT
 from clusterproof.runtime.ordered_sets import has_no_order
 from clusterproof.runtime.radix_trees import Trees
 from clusterproof.runtime.recorder import Reader, Recorder, current_recorder
@@ -248,7 +249,9 @@ def _refuse_function(name: str, where: Any) -> None:
     for variable in _global_names(where.__code__):
         if variable.startswith("="):
             _refuse(name, where, f"assigns to the global {variable[1:]}")
-        kind = type(globals_of(where).get(variable))
+        kind = type(where.__globals__.get(variable))
+        if kind in LAZY_IMPORT:  # `globals_of` walks the code, which is too slow for every count
+            kind = type(globals_of(where)[variable])
         if issubclass(kind, _MUTABLE):
             _refuse(name, where, f"uses the global {variable}, a {kind.__name__}")
 
