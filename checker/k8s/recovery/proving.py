@@ -13,7 +13,7 @@ from typing import Any
 import attrs
 from attrs import field
 
-from clusterproof.assumption_kinds import ShortForm, SpecificAssumption
+from clusterproof.assumption_kinds import DetailLine, ShortForm, SpecificAssumption
 from clusterproof.checker import work_clock
 from clusterproof.checker.check.selection import report_refuted
 from clusterproof.checker.interrupts import deferred_interrupts, dropped_when, was_interrupted
@@ -376,7 +376,9 @@ def _joined(
     are_groups = plan.groups[0].objects != subject.request.group or any(each.group.under_quota for each in searches)
     result = joined(combined_results([*_without_partial_proofs(searches, found)], are_groups=are_groups))
     if subject.shares_timers and Reduction.COMPOSITION in result.reductions and OWN_TIMERS not in result.assumptions:
-        result = attrs.evolve(result, assumptions=(*result.assumptions, OWN_TIMERS))
+        # One event meets a cluster at rest, so only its repair could miss a moment.
+        line = OWN_TIMERS if plan.additions.has_further_events else DetailLine(OWN_TIMERS)
+        result = attrs.evolve(result, assumptions=(*result.assumptions, line))
     cells = tuple(joined_cells(plan, (cell for each in found for cell in each.cells)))
     properties = tuple(map(with_one_trace_for_each_cell, result.properties))
     return attrs.evolve(result, properties=properties, cells=cells)
