@@ -193,6 +193,22 @@ class LimitKind(Enum):
             "Check that the system has what the fault needs. If it can rightly do nothing here, give it the budget 0"
         ),
     )
+    NO_IMAGE_PULL = (
+        Effect.VOIDS,
+        "a fault of the registry in a search in which no container starts.",
+        (
+            "no container starts in this check, so nothing is proved about the fault {detail}. "
+            "Add an event that starts containers, such as --event rollout or --event container-crash"
+        ),
+    )
+    UNLIMITED_NODES = (
+        Effect.VOIDS,
+        "a named property about full nodes, on assumed nodes of unlimited size.",
+        (
+            "{detail} has nothing to check, because assumed nodes are never full. "
+            "Give your nodes with --nodes FILE, or their size with --set node_cpu=4 --set node_memory=8Gi"
+        ),
+    )
     SPARE_WORKERS = (
         Effect.IS_NAMED,
         "a cluster without the assumed spare workers, whose simulation has failed.",

@@ -25,7 +25,7 @@ def check_subject(
     else:
         contradictions, mistakes, request = subject.contradictions, subject.mistakes, subject.request
         result, subject = procedure_for(subject.request).checked(subject, check, progress, machines)
-        if subject.part is None:  # otherwise another part may test what this one does not
+        if subject.is_whole:
             result = without_empty_proofs(result, subject.system, request.budgets)
         result = with_contradictions(result, contradictions)
         # A check by groups may prepare it again.

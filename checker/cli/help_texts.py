@@ -36,9 +36,9 @@ examples:
 """
 
 QUESTION = """\
-Without --event, a cluster gets all events, unless you name a fault, an action, your own code, or a
-property other than those of recovery. Then one container may crash, and the control plane may stop
-once; --fault NAME=0 turns that off. --drain alone asks only about that drain.
+A cluster gets exactly the disruptions that you name, or else five events, one at a time. Named
+faults and actions may all happen in one run, and Services must then stay up. Your own components
+also meet one outage and one container crash, unless you name events, or give these faults 0.
 """
 
 STRICT = """\
@@ -83,7 +83,8 @@ BOUNDS = """\
 """
 
 CHECKPOINTS = """\
---checkpoint turns partial-order reduction off. With --resume, only the bounds may differ.
+--checkpoint is for specifications, and turns partial-order reduction off. With --resume, only the
+bounds may differ.
 """
 
 RUNS = """\

@@ -190,7 +190,7 @@ KEYS: Mapping[str, Key] = {
     "actions": Key("what the user may do, once each", _actions),
     "faults": Key("how often each fault may happen: a number, or unbounded", _faults),
     "properties": Key(
-        "the properties to check; default: those of recovery, or without events all that ordinary clusters keep",
+        "the properties to check; default: those of recovery, or all usual ones if you name faults or actions",
         _names_or_text(_properties),
     ),
     "bounds": Key("when to stop: states, seconds (default: 600), depth or memory", lambda: _mapping(BOUNDS)),

@@ -51,6 +51,10 @@ class UsageError(Exception):
         return error
 
 
+class TooManyNodesError(UsageError):
+    """A cluster has more nodes than one system can have."""
+
+
 class NoWorkloadError(UsageError):
     """The manifests have no workload to check."""
 

@@ -42,8 +42,8 @@ def check(
 ) -> CheckResult:
     """Check a system exhaustively, and fail unless every property that makes a claim is PROVED.
 
-    A cluster must recover from all events, unless the test names events, faults, actions, its own code or other
-    properties. Every search is complete, however long it takes.
+    A cluster must recover from all events, unless the test names events, faults, actions or its own components.
+    Every search is complete, however long it takes.
 
     A mistake in the manifests fails, too. A finding passes if an annotation or the check file of the system accepts it.
     Caveats and warnings give a SpecWarning. No fix is tried, and the search ends about three seconds after the first

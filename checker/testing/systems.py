@@ -58,9 +58,10 @@ def system_from(
         group: the only objects of the manifests to use, such as `["Deployment/web", "Service/web"]`.
         namespace, nodes, cluster, needs: as in a check file; see docs/reference/configuration.md.
         events: `"all"`, or some such as `["rollout"]`, from which `check` and `explore` demand recovery. Default: all,
-            unless you name faults, actions, own code or other `properties`. Beside those, also name "recovery".
+            unless you name faults, actions or components. Beside other `properties`, also name "recovery".
         faults: the budget of each fault: `{"crash-node": 1}`, or `{"crash-node": {"budget": 1, "heals": False}}`.
-            Without events, `crash-container` and `stop-control-plane` also happen once each, unless you give them 0.
+            Your own components also meet `crash-container` and `stop-control-plane` once each, unless you name events
+            or give these faults 0.
         actions: the things that the user may do: `[{"scale": "deployment/web", "replicas": [2, 3]}]`.
         settings: further settings, such as `workers`, `zones` and `timing`: the `scope` of a check file.
         properties: built-in ones by name, and your own. One without `@about` is checked on the whole cluster.

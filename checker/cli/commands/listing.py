@@ -8,7 +8,7 @@ import sys
 from clusterproof.checker.k8s.cluster.scope.settings import SETTINGS, Setting
 from clusterproof.checker.reports.terminal.layout import Terminal
 from clusterproof.checker.request import builtins
-from clusterproof.models.kubernetes.check_scope import DEFAULT_FAULTS, FAULTS, HEALS
+from clusterproof.models.kubernetes.check_scope import FAULTS, HEALS
 from clusterproof.models.kubernetes.components.user_commands import USER_COMMANDS
 from clusterproof.properties.catalogue import CATALOGUE, OPT_IN
 
@@ -59,9 +59,8 @@ def fault_rows() -> list[tuple[str, str]]:
     """The same for faults."""
     rows = []
     for name, action in FAULTS.items():
-        default = f" (default: {DEFAULT_FAULTS[name]})" if name in DEFAULT_FAULTS else ""
         heals = " It recovers at some time." if name in HEALS else ""
-        rows.append((name, action.doc + heals + default))
+        rows.append((name, action.doc + heals))
     return rows
 
 

@@ -6,6 +6,7 @@ from collections.abc import Sequence
 from typing import TYPE_CHECKING
 
 from clusterproof.checker.k8s.recovery.account.closing import with_closed_account
+from clusterproof.checker.k8s.recovery.impossible import without_empty_answers
 from clusterproof.checker.k8s.recovery.mistakes import with_mistakes
 from clusterproof.checker.k8s.recovery.plan import EventPlan
 from clusterproof.checker.k8s.recovery.planning import events_subject
@@ -24,7 +25,7 @@ if TYPE_CHECKING:  # Hypothesis is slow to load
 
 
 class EventProcedure(Procedure):
-    """The procedure for `--event`."""
+    """The procedure for a cluster."""
 
     def prepared(self, request: Request, preparation: Preparation, title: str) -> Subject:
         """Plan the searches, and find the mistakes. Half a plan gives no report, so Ctrl-C is not deferred."""
@@ -40,13 +41,13 @@ class EventProcedure(Procedure):
         """Simulate each event, and then search every order."""
         from clusterproof.checker.k8s.recovery.proving import check_events  # a random search does not need the engines
 
-        return with_closed_account(EventPlan.of(subject), check_events(subject, check, progress, machines)), subject
+        return _closed(subject, check_events(subject, check, progress, machines)), subject
 
     def scopes(self, request: Request) -> list[Request]:
         """A plan has one scope."""
         return [request]
 
-    def explored(self, phases: Phases, scopes: Sequence[ScopeChoice]) -> CheckResult:
+    def explored(self, timed: Phases, scopes: Sequence[ScopeChoice]) -> CheckResult:
         """Play each event alone, and then scenarios of several."""
         from clusterproof.checker.k8s.recovery.drawing import (  # Hypothesis is slow to load
             ScenarioTrials,
@@ -54,7 +55,10 @@ class EventProcedure(Procedure):
         )
 
         assert not scopes
-        end = phases.at(1)
-        result = explore_events(phases.subject, phases.search.until(end), phases.progress)
-        result = with_closed_account(EventPlan.of(phases.subject), result)
-        return phases.with_trials(result, end, ScenarioTrials)
+        result = explore_events(timed.subject, timed.search.until(timed.at(1)), timed.progress)
+        return timed.with_trials(_closed(timed.subject, result), timed.at(1), ScenarioTrials)
+
+
+def _closed(subject: Subject, result: CheckResult) -> CheckResult:
+    """The result with a verdict on all that was asked, and that no search has answered."""
+    return without_empty_answers(subject, with_closed_account(EventPlan.of(subject), result))

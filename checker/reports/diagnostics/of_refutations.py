@@ -24,7 +24,7 @@ from clusterproof.checker.reports.diagnostics.findings import (
 )
 from clusterproof.checker.reports.diagnostics.guessed_sources import guesses_about_sources
 from clusterproof.checker.reports.terminal.layout import Terminal, wrapped
-from clusterproof.checker.request.request import AUTOSCALED
+from clusterproof.checker.request.request import AUTOSCALED, UNDISTURBED
 from clusterproof.checker.results.cell import COMBINED
 from clusterproof.checker.results.codes import CODES, UNKNOWN_CAUSE
 from clusterproof.checker.results.diff import Diff
@@ -107,7 +107,8 @@ def _title(finding: Finding, answers: Sequence[Answer], code: str) -> str:
     events = ["combined events" if each == COMBINED else each for each in columns]
     objects = some_of(dict.fromkeys(each.about for each in answers) if events else finding.objects)
     if events:
-        objects += f", after {series(events, 'or')}" if finding.traces[0].events else ", even without an event"
+        is_disturbed = finding.traces[0].events and events != [UNDISTURBED]
+        objects += f", after {series(events, 'or')}" if is_disturbed else ", even without an event"
     if events and all(_settings_of(each).get(AUTOSCALED) == "max" for each in finding.traces):
         objects += ", at the autoscaler's maximum"
     if code and events:

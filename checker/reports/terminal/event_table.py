@@ -122,12 +122,15 @@ def meaning(outcome: ReportData) -> str:
     claim = " and ".join(filter(None, ["" if subject.omits_recovery else "the pods come back", named]))
     if outcome.result.coverage is not None:
         return f'Random runs tested whether {claim}. The result "{NONE_FOUND}" is not a proof.'
+    only = " Full recovery was not checked." if subject.omits_recovery else ""
+    if subject.request.named_disruptions:
+        return f"The table shows whether {claim}.{only}"
     faults = added_faults(outcome)
     also = f", alone or together with {faults}" if faults else ""
     if all(each.word not in (Verdict.PROVED.value, LIMITED) for each in outcome.shown.cells):
         return f"The table shows whether {claim} after one event{f' with {faults}' if faults else ''}."
     if subject.omits_recovery:
-        return f"PROVED means only that {claim} if one event happens{also}. Full recovery was not checked."
+        return f"PROVED means only that {claim} if one event happens{also}.{only}"
     return f"PROVED means that {claim} after one event{also}."
 
 

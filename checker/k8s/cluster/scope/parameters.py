@@ -159,8 +159,8 @@ def _count(request: Request, key: str) -> int:
 
 
 def worker_name(topology: Topology, number: int) -> str:
-    """The name of a further worker."""
-    return f"worker-{number}" if topology.is_managed else f"{topology.name}-worker{number}"
+    """The name of a further worker. The first one of kind has no number."""
+    return f"worker-{number}" if topology.is_managed else f"{topology.name}-worker{number if number > 1 else ''}"
 
 
 def copy_of_node(node: NodeSpec, name: str) -> NodeSpec:

@@ -37,10 +37,11 @@ def hindrance_entries(plan: EventPlan, inputs: Inputs) -> Iterator[Entry]:
     unread = {each for each in listed if each.kind in OBSTACLES and (each.kind, each.name) not in named}
     known = {*map(Ref.to, manifests.written)}
     hindrances = _Hindrances(plan.whole, manifests)
-    for event in (each.name for each in asked_events(plan.request)):
+    for event in asked_events(plan.request):
+        effects = effects_of(event)
         for ref in sorted({*read, *(unread - known)}):
-            if ref.kind != BUDGET or effects_of(event).drains:
-                yield hindrances.answered(Entry(str(ref), event), read.get(ref))
+            if ref.kind != BUDGET or effects.drains or plan.has_named_drain:
+                yield hindrances.answered(Entry(str(ref), event.name), effects, read.get(ref))
 
 
 def shrinking_rows(whole: WholeCluster, manifests: api.Manifests) -> dict[str, int]:
@@ -61,7 +62,7 @@ class _Hindrances:
     whole: WholeCluster
     manifests: api.Manifests
 
-    def answered(self, entry: Entry, read: object) -> Entry:
+    def answered(self, entry: Entry, effects: Effects, read: object) -> Entry:
         """The searches have the objects that concern a row, and the comparison with the dump has the other budgets."""
         ref = Ref.named(entry.about)
         if isinstance(read, api.PodDisruptionBudget):
@@ -73,7 +74,7 @@ class _Hindrances:
             )
         if read is None:
             return entry.left_open(WhyOpen.UNREAD)
-        if isinstance(read, ResourceQuota) and (key := self._filled_by_unknown_pods(read, effects_of(entry.event))):
+        if isinstance(read, ResourceQuota) and (key := self._filled_by_unknown_pods(read, effects)):
             return entry.left_open(WhyOpen.FILLED_QUOTA, key)
         return attrs.evolve(entry, answer=AnsweredBy.VERDICT)
 

@@ -23,18 +23,21 @@ from clusterproof.models.kubernetes.api import Manifests
 from clusterproof.models.kubernetes.api.manifests import WORKLOAD_KINDS
 from clusterproof.models.kubernetes.api.refs import Ref
 from clusterproof.models.kubernetes.api.status import PodStatus
+from clusterproof.models.kubernetes.components.effects import Effects
 from clusterproof.models.kubernetes.setup.workloads import Workload, full_name, workloads_of
 
 
 def owner_entries(plan: EventPlan, inputs: Inputs) -> Iterator[Entry]:
     """Each owner with each asked event. plan: before any selection. inputs: as they were read."""
     manifests = inputs.applied[0]
-    owners = _Owners(plan, shrinking_rows(plan.whole, manifests))
+    events = asked_events(plan.request)
+    effects = {each.name: effects_of(each) for each in events}
+    owners = _Owners(plan, shrinking_rows(plan.whole, manifests), effects)
     read = {str(Ref.to(each)) for each in manifests.of_kinds(*WORKLOAD_KINDS)}
     _, others = own_and_other_pods(manifests, manifests.status.pods)
     running = grouped((str(each.workload_ref), each) for each in others if each.is_active and not each.is_mirror)
     unknown = [*_unknown_objects(manifests, running)]
-    for event in asked_events(plan.request):
+    for event in events:
         yield from (owners.of_workload(Entry(name, event.name)) for name in sorted(read))
         yield from (owners.of_pods(Entry(name, event.name), own) for name, own in running.items() if name not in read)
         yield from (Entry(name, event.name, answer) for name, answer in unknown)
@@ -67,10 +70,12 @@ class _Owners:
 
     plan: EventPlan
     shrinking: Mapping[str, int]
+    effects: Mapping[str, Effects]
+    """Those of each asked event."""
 
     def of_workload(self, entry: Entry) -> Entry:
         """The entry of a workload that was read."""
-        kind, effects = Ref.named(entry.about).kind, effects_of(entry.event)
+        kind, effects = Ref.named(entry.about).kind, self.effects[entry.event]
         if not self.plan.whole.has_row(entry.about):
             return self._without_a_row(entry, {entry.about}, AnsweredBy.SELECTION)
         if kind in UNASKED_KINDS:
@@ -109,7 +114,7 @@ class _Owners:
 
     def _without_a_row(self, entry: Entry, names: set[str], otherwise: AnsweredBy | Exemption) -> Entry:
         """Every pod that an event moves must fit on the real nodes. names: the workloads that have these pods."""
-        whole, effects = self.plan.whole, effects_of(entry.event)
+        whole, effects = self.plan.whole, self.effects[entry.event]
         counted = next((each for each in self.plan.counted if each.question.event == entry.event), None)
         homes = (pod.node for name in names for pod in whole.dumped.of_workload.get(name, ()))
         is_placed = any(each and each not in whole.present.dead_nodes for each in homes)

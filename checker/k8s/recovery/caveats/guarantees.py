@@ -154,7 +154,7 @@ class Guarantees:
         return tuple(dict.fromkeys(needs))
 
     def _run(self, search: _ServerSearch) -> _ServerResult:
-        check = attrs.evolve(self.scheduler.check.tentative(), checkpoints=None, stop_at_first=True, audit=False)
+        check = attrs.evolve(self.scheduler.check.tentative(), stop_at_first=True, audit=False)
         left = self.scheduler.limit.left()
         limit = TimeLeft(left and SHARE_OF_SECONDS * left)
         (found,) = attrs.evolve(self.scheduler, check=check, limit=limit).run([search], lambda *_: None)

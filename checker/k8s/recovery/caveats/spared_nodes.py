@@ -22,13 +22,14 @@ def named_only_node(plan: EventPlan) -> str:
     whole = plan.whole
     up = [each.name for each in whole.inputs.topology.nodes if each.name not in whole.present.dead_nodes]
     is_given = plan.has_described_nodes or "workers" in whole.request.settings
-    is_named = is_given and WORKER_LOST in map(dashed, plan.request.events)
-    return up[0] if is_named and len(up) == 1 else ""
+    is_named = plan.additions.named_disruptions or WORKER_LOST in map(dashed, plan.request.events)
+    return up[0] if is_given and is_named and len(up) == 1 else ""
 
 
 def loses_the_only_node(plan: EventPlan, question: Question) -> bool:
     """Whether the answer is no without any search. Named properties and faults still need one."""
-    return has_one_node(plan) and question.effects.fails_a_worker and plan.additions.is_plain
+    is_plain = plan.additions.is_plain and not plan.additions.named_disruptions
+    return has_one_node(plan) and question.effects.fails_a_worker and is_plain
 
 
 def spared_node_limits(plan: EventPlan, question: Question) -> Iterator[Limit]:

@@ -72,7 +72,8 @@ class LongSearches:
 def _sentences(search: EventSearch, *, has_failed: bool) -> Iterator[str]:
     group, question = search.group, search.question
     has_passed = search.is_simulated and not (has_failed or search.refuted) and can_be_simulated(search.plan.request)
-    yield f"The search of the event {shown_event(question.event)} for {some_of(group.rows(question))} is large."
+    what = "" if search.plan.request.named_disruptions else "the event "
+    yield f"The search of {what}{shown_event(question.event)} for {some_of(group.rows(question))} is large."
     if has_passed:
         yield "Its simulations have passed, which is not a proof."
     if search.why_joined:
