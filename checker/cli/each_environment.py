@@ -99,7 +99,9 @@ def _turn(whole: Turn, names: Sequence[str], name: str) -> Turn:
     expanded = whole.expanded
     if name != names[0]:
         began = work_clock.now()
-        own |= {"began": began, **_folders(vars(whole.options), _folder_names(names)[name])}
+        own["began"] = began
+        if out := getattr(whole.options, "out", None):
+            own["out"] = str(Path(out, _folder_names(names)[name]))
         with immediate_interrupts(), closing(ProgressLine(started=began)) as progress:
             expanded = expanded_in_time(asked, progress)
     options = argparse.Namespace(**vars(whole.options) | own)
@@ -110,13 +112,4 @@ def _folder_names(names: Sequence[str]) -> Mapping[str, str]:
     found: dict[str, str] = {}
     for name in names:
         found[name] = next(each for each in numbered(file_stem(name)) if each not in found.values())
-    return found
-
-
-def _folders(options: Mapping[str, str | None], inner: str) -> Mapping[str, str | None]:
-    """An environment that an interrupted run has not reached has no checkpoint to resume."""
-    found: dict[str, str | None]
-    found = {name: str(Path(path, inner)) for name in ("out", "checkpoint", "resume") if (path := options.get(name))}
-    if (resumed := found.get("resume")) and not Path(resumed).exists():
-        found |= {"checkpoint": resumed, "resume": None}
     return found

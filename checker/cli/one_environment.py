@@ -42,7 +42,8 @@ if TYPE_CHECKING:
     from clusterproof.checker.cli.earlier_version import Comparison
     from clusterproof.checker.k8s.recovery.change import EarlierVersion
 
-NEEDS_EVENTS = "--workload selects a row of the table of events; add --event all"
+NEEDS_A_CLUSTER = "--workload selects a workload of a cluster, and this is a specification; leave it out"
+NO_CHECKPOINTS = "a cluster has no checkpoints; leave out --checkpoint and --resume, and divide it with --part 1/4"
 
 
 @frozen
@@ -74,6 +75,8 @@ class Prover:
                 request = completed_for_command(turn.expanded, options.target)
                 if turn.environment:  # it has further inputs, and folders of its own
                     check_destinations(options, request)
+                if is_cluster(request) and check.checkpoints:
+                    raise UsageError(NO_CHECKPOINTS)
                 address = ray_address_of(options, is_cluster=is_cluster(request))
                 prepared = self._prepared(turn, request, progress)
             result, subject, expected = _searched(prepared, check, options, address, progress)
@@ -105,8 +108,8 @@ class Prover:
     def _selected(self, subject: Subject, turn: Turn) -> Subject:
         """The subject with the searches that --workload and --part leave."""
         names, part = turn.options.workload, part_of(turn.options)
-        if names and not subject.request.events:
-            raise UsageError(NEEDS_EVENTS)
+        if names and not subject.is_cluster:
+            raise UsageError(NEEDS_A_CLUSTER)
         if names:
             from clusterproof.checker.k8s.recovery.selection import with_only_workloads  # loads the model
 

@@ -37,8 +37,6 @@ def ray_address_of(options: argparse.Namespace, *, is_cluster: bool) -> str | No
         raise UsageError(f"--ray: {address!r} is not an address; write ray://HOST:10001, or auto on a node of Ray")
     if not is_cluster:
         raise UsageError("--ray sends manifests, and no systems in Python; leave it out, or write --part 1/4")
-    if getattr(options, "checkpoint", None) or getattr(options, "resume", None):
-        raise UsageError("--ray: searches on other machines save no checkpoints; leave out --checkpoint and --resume")
     if find_spec("ray") is None:
         raise UsageError("--ray: Ray is not installed; in a checkout, run pip install '.[ray]' with Python 3.14")
     return address

@@ -24,8 +24,6 @@ class Contradiction:
     """Whole sentences."""
     workloads: tuple[str, ...] = ()
     """The workloads whose proofs it concerns."""
-    services: tuple[str, ...] = ()
-    """Their Services, in a check without cells."""
     explains_start: bool = False
     """Whether the failing pods have the template of the model, so that a failure without any event is no news."""
     missing: tuple[str, ...] = ()
@@ -43,7 +41,7 @@ class Contradiction:
         """Whether it concerns a cell or, without an event, the verdict on an object."""
         if event:
             return about in self.workloads and event in self.events
-        return about == self.about or (about in (*self.workloads, *self.services) and not self.only_drains)
+        return about == self.about or (about in self.workloads and not self.only_drains)
 
     def needed_by(self, clients: Iterable[str]) -> Self:
         """The same, which also concerns some workloads that need its pods."""

@@ -1,4 +1,4 @@
-"""What differs between a request about events and a request about properties."""
+"""What differs between a request about a cluster and a request about one system."""
 
 from __future__ import annotations
 
@@ -14,7 +14,7 @@ from clusterproof.checker.search.shared.machines import Machines
 
 if TYPE_CHECKING:  # Hypothesis is slow to load
     from clusterproof.checker.explore import ScopeChoice
-    from clusterproof.checker.running.phases import Phases
+    from clusterproof.checker.running.timed_search import TimedSearch
 
 
 class Procedure(Protocol):
@@ -34,5 +34,5 @@ class Procedure(Protocol):
     def scopes(self, request: Request) -> list[Request]:
         """The requests that a random search draws from."""
 
-    def explored(self, phases: Phases, scopes: Sequence[ScopeChoice]) -> CheckResult:
+    def explored(self, timed: TimedSearch, scopes: Sequence[ScopeChoice]) -> CheckResult:
         """Search at random, and try the fixes."""

@@ -21,7 +21,7 @@ from clusterproof.checker.search.shared.machines import Machines
 
 if TYPE_CHECKING:  # Hypothesis is slow to load
     from clusterproof.checker.explore import ScopeChoice
-    from clusterproof.checker.running.phases import Phases
+    from clusterproof.checker.running.timed_search import TimedSearch
 
 
 class EventProcedure(Procedure):
@@ -47,7 +47,7 @@ class EventProcedure(Procedure):
         """A plan has one scope."""
         return [request]
 
-    def explored(self, timed: Phases, scopes: Sequence[ScopeChoice]) -> CheckResult:
+    def explored(self, timed: TimedSearch, scopes: Sequence[ScopeChoice]) -> CheckResult:
         """Play each event alone, and then scenarios of several."""
         from clusterproof.checker.k8s.recovery.drawing import (  # Hypothesis is slow to load
             ScenarioTrials,
@@ -55,8 +55,8 @@ class EventProcedure(Procedure):
         )
 
         assert not scopes
-        result = explore_events(timed.subject, timed.search.until(timed.at(1)), timed.progress)
-        return timed.with_trials(_closed(timed.subject, result), timed.at(1), ScenarioTrials)
+        result = explore_events(timed.subject, timed.search.until(timed.end), timed.progress)
+        return timed.with_trials(_closed(timed.subject, result), ScenarioTrials)
 
 
 def _closed(subject: Subject, result: CheckResult) -> CheckResult:

@@ -1,4 +1,4 @@
-"""Runs the list of searches of a check, for groups and for events alike: here, in other processes, or on Ray."""
+"""Runs the list of searches of a check, here, in other processes, or on Ray."""
 
 from __future__ import annotations
 
@@ -79,12 +79,10 @@ class Scheduler:
 
     def quiet(self) -> Self:
         """The scheduler for searches whose counterexamples are no findings, and so end nothing."""
-        check = attrs.evolve(self.check.tentative(), checkpoints=None, stop_at_first=False, expects_findings=True)
+        check = attrs.evolve(self.check.tentative(), stop_at_first=False, expects_findings=True)
         return attrs.evolve(self, check=check)
 
     def _needs_more_time(self, found: GroupResult) -> bool:
-        if self.check.checkpoints is not None:  # a repeated search would find its own checkpoint
-            return False
         return found.is_stopped_by(StoppedBy.SECONDS) and (self.check.expects_findings or not found.refuted)
 
     def _parallel[Result: GroupResult](
@@ -108,7 +106,6 @@ class Scheduler:
             limit=self.limit,
             stop_at_first=self.check.stop_at_first,
             workers=self.check.workers,
-            apart=self.check.checkpoints is None,
             progress=self.progress,
             on_found=note,
         )
@@ -131,5 +128,4 @@ def _run[Result: GroupResult](
         is_long = work_clock.now() - started >= LONG_SECONDS
         progress(attrs.evolve(now, long_searches=(LongSearch(number, now.obstacle),) if is_long else ()))
 
-    kept = check.checkpoints and check.checkpoints.of_part(number + 1)
-    return searches[number].run(attrs.evolve(check, checkpoints=kept, workers=share.workers), share.bounds, show)
+    return searches[number].run(attrs.evolve(check, workers=share.workers), share.bounds, show)

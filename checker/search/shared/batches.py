@@ -35,10 +35,6 @@ class SearchResult(Protocol):
     def refuted(self) -> bool:
         """Whether it refuted a property."""
 
-    @property
-    def resumed(self) -> bool:
-        """Whether its result was read from a checkpoint."""
-
     def is_stopped_by(self, what: StoppedBy) -> bool:
         """Whether the search stopped for this reason."""
 

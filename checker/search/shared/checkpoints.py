@@ -14,7 +14,7 @@ from functools import cache
 from pathlib import Path
 from typing import Any
 
-from attrs import evolve, field
+from attrs import field
 
 import clusterproof
 from clusterproof.checker.atomic_files import atomic_writer
@@ -37,23 +37,11 @@ class Checkpoints:
     """The shortest time between two checkpoints; 0 for one after every level."""
     resume: bool = False
     """Whether to continue from existing checkpoints."""
-    part: str = ""
-    """The subfolder, if the check has parts."""
-
-    @property
-    def place(self) -> Path:
-        """The folder of this check, or of this part of it."""
-        return self.directory / self.part
 
     @property
     def check_file(self) -> Path:
         """The file that identifies the check."""
-        return self.place / CHECK_FILE
-
-    def of_part(self, number: int) -> Checkpoints:
-        """The checkpoints for one part of a check, counted from 1. A part that has not begun yet is not resumed."""
-        one = evolve(self, part=f"part-{number}")
-        return evolve(one, resume=self.resume and (number == 1 or one.check_file.exists()))
+        return self.directory / CHECK_FILE
 
 
 @define(eq=False)
@@ -78,7 +66,7 @@ class CheckpointDirectory:
             return cls(wanted, check)
         if path.exists():
             raise CheckpointError(f"{path}: already exists; continue it with --resume {wanted.directory}, or remove it")
-        wanted.place.mkdir(parents=True, exist_ok=True)
+        wanted.directory.mkdir(parents=True, exist_ok=True)
         with atomic_writer(path, durable=True) as file:
             file.write(json.dumps(identity).encode())
         return cls(wanted, check)
@@ -86,7 +74,7 @@ class CheckpointDirectory:
     def next_exploration(self) -> Path:
         """The file for the next search."""
         self.begun += 1
-        return self.wanted.place / f"exploration-{self.begun}.npz"
+        return self.wanted.directory / f"exploration-{self.begun}.npz"
 
 
 def _versions() -> dict[str, object]:
