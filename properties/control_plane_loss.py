@@ -147,6 +147,12 @@ def unwritten(before: Cluster, after: Cluster, identity: str, stored: Callable[[
         yield claim(stored(before) == stored(after) or apiserver.is_serving(before), says, identity)
 
 
+def _quota(c: Cluster, q: QuotaId) -> object:
+    """The time for which the pods of a lost node still count is in the memory of the controller."""
+    quota = c.quotas[q]
+    return quota.resource_version, quota.exists, quota.observed, dict(quota.used.items())
+
+
 def _pod(c: Cluster, p: PodId) -> object:
     pod = c.pods.get(p)
     if pod is None:
@@ -221,7 +227,7 @@ def no_autoscaler_is_written(before: Cluster, after: Cluster, a: AutoscalerId) -
 @ignores_names
 def no_quota_is_written(before: Cluster, after: Cluster, q: QuotaId) -> Claims:
     """No ResourceQuota object changes while the control plane is down."""
-    yield from unwritten(before, after, q, lambda c: c.quotas[q])
+    yield from unwritten(before, after, q, lambda c: _quota(c, q))
 
 
 @step(name=NO_WRITE)
