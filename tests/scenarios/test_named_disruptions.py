@@ -11,6 +11,7 @@ from support.kubernetes import builder
 from support.kubernetes.builder import apart, bare_pod, node, requests, service, workload
 
 from clusterproof import Component, always, claim, require, weak
+from clusterproof.checker.explore.exploration import Exploration
 from clusterproof.testing import Cluster, NodeId, PropertyFailed, UsageError, check, system_from
 
 pytestmark = [pytest.mark.slow, pytest.mark.usefixtures("in_empty_folder")]
@@ -133,6 +134,20 @@ def test_from_takes_named_faults():
     assert (old.code, new.code) == (0, 1)
     assert old.shown["Deployment/web", "rollout"] == "PROVED"
     assert new.shown["Deployment/web", "crash-node"] == "REFUTED"
+
+
+def test_explore_ends_in_time_although_the_walks_are_never_prepared(monkeypatch):
+    """With many pods and nodes, that preparation may take longer than the whole search has."""
+
+    def prepare_forever(_):
+        while True:
+            pass
+
+    monkeypatch.setattr(Exploration, "prepare_walks", prepare_forever)
+
+    ran = run_on("explore --fault crash-container=1 --bound seconds=4 --examples 2 --seed 0 --database none", *WEB)
+
+    assert "The time limit ended the random walks for web early" in ran.screen
 
 
 def test_a_cluster_has_no_checkpoints():
