@@ -46,6 +46,8 @@ from clusterproof.testing import system_from
 pytestmark = [pytest.mark.slow, pytest.mark.usefixtures("in_empty_folder")]
 
 PLAIN, BUT, REFUTED = "PROVED", "PROVED, but", "REFUTED"
+WRONG_PORT = 'if [ "$FIRST" != 1 ]; then curl http://web:81; fi'
+UNLESS_FIRST = 'if [ "$FIRST" != 1 ]; then until nc -z web 80; do sleep 1; done; fi'
 REGION = "topology.kubernetes.io/region"
 CPU = requests(cpu="100m")
 RECREATE = {"type": "Recreate"}
@@ -193,7 +195,7 @@ PAIRS = {
     "a probe of a wrong port of its own Service": (
         "rollout",
         [],
-        (app("web", probe("readiness", "curl", "http://web:81"), service={"publishNotReadyAddresses": True}), BUT),
+        (app("web", probe("readiness", "sh", "-c", WRONG_PORT), service={"publishNotReadyAddresses": True}), BUT),
         app("web", probe("readiness", "curl", "http://web:80"), service={"publishNotReadyAddresses": True}),
     ),
     "beside a workload at zero": (
@@ -205,13 +207,13 @@ PAIRS = {
     "a wait for its own Service": (
         "rollout",
         [],
-        (app(pod=init("until nc -z web 80; do sleep 1; done")), BUT),
-        app(pod=init("until nc -z web 80; do sleep 1; done"), needs="web: nothing"),
+        (app(pod=init(UNLESS_FIRST)), BUT),
+        app(pod=init(UNLESS_FIRST), needs="web: nothing"),
     ),
     "a wait for its own Service beside a harmless call": (
         "rollout",
         [],
-        (app("web", probe("liveness", "curl", "http://web"), pod=init("until nc -z web 80; do sleep 1; done")), BUT),
+        (app("web", probe("liveness", "curl", "http://web"), pod=init(UNLESS_FIRST)), BUT),
         app("web", probe("liveness", "curl", "http://web")),
     ),
     "a DaemonSet lends no excuse": (

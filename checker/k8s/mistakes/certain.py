@@ -21,6 +21,6 @@ def with_certain_mistakes(subject: Subject) -> Subject:
     """A subject that does not ask about recovery, with these mistakes. Raises UsageError and ManifestError."""
     inputs, request = subject.made_from or (subject.inputs, subject.request)
     assert inputs is not None
-    said = {one_line(str(each)) for each in inputs.applied[0].remarks if each.is_refused}
+    said = {one_line(str(each)) for version in inputs.applied for each in version.remarks if each.is_refused}
     warnings = tuple(each for each in subject.file_warnings if each not in said)
     return attrs.evolve(subject, mistakes=certain_among(mistakes_in(inputs, request), request), file_warnings=warnings)

@@ -13,7 +13,7 @@ from clusterproof.checker.k8s.mistakes.rules.changes import lost_name, refused_u
 from clusterproof.checker.k8s.mistakes.rules.order import created_too_late
 from clusterproof.checker.k8s.mistakes.rules.ports import other_port
 from clusterproof.checker.k8s.mistakes.rules.reading import missing_backend
-from clusterproof.checker.k8s.mistakes.rules.releases import missing_object
+from clusterproof.checker.k8s.mistakes.rules.releases import missing_key, missing_object
 from clusterproof.checker.k8s.mistakes.unread import unread_in
 from clusterproof.checker.request.request import Request
 from clusterproof.checker.results.mistake import Consequence, Mistake
@@ -66,8 +66,8 @@ def _is_needed(name: LostName) -> bool:
 
 
 def _is_explained(mistake: Mistake, explained: set[tuple[str, str]]) -> bool:
-    """Whether a mistake is about a missing object, of which a lost name says more."""
-    if mistake.code not in (missing_object.name, missing_backend.name):
+    """Whether a mistake is about a missing object or key, of which a lost name says more."""
+    if mistake.code not in (missing_object.name, missing_key.name, missing_backend.name):
         return False
     user, missing, *_ = mistake.objects
     return (user, Ref.named(missing).name) in explained

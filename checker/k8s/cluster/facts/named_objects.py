@@ -5,6 +5,7 @@ from collections.abc import Iterator
 from clusterproof.checker.k8s.cluster.facts.storage import CLAIM
 from clusterproof.groups import grouped
 from clusterproof.models.kubernetes.api import Manifests, PodSpec, Source
+from clusterproof.models.kubernetes.api.jobs import CronJob, Job
 from clusterproof.models.kubernetes.api.refs import Ref
 from clusterproof.models.kubernetes.api.written import WrittenObject, at, items_of
 from clusterproof.models.kubernetes.manifests.stored import MADE_IN_EACH_NAMESPACE
@@ -12,12 +13,17 @@ from clusterproof.models.kubernetes.setup.workloads import replicas_of, template
 
 
 def pods_in(manifests: Manifests) -> Iterator[tuple[Ref, Source, PodSpec]]:
-    """The objects that create pods, unless they are scaled to zero or suspended."""
+    """The objects that create pods, unless they are scaled to zero or suspended.
+
+    A rule about pod templates reads them here, so that a mistake counts in every kind of object.
+    """
     for workload in workloads_of(manifests):
         if replicas_of(workload) != 0:
             yield Ref.to(workload), workload.source, template_of(workload).spec
-    yield from ((Ref.to(e), e.source, e.job.template.spec) for e in manifests.cron_jobs if not e.suspend)
-    yield from ((Ref.to(e), e.source, e.template.spec) for e in manifests.jobs if not e.suspend)
+    jobs: list[tuple[Job | CronJob, Job]] = [(each, each.job) for each in manifests.cron_jobs if not each.suspend]
+    for owner, job in (*jobs, *((each, each) for each in manifests.jobs)):
+        if job.parallelism and job.completions != 0 and not job.suspend:
+            yield Ref.to(owner), owner.source, job.template.spec
 
 
 def named_by(spec: PodSpec, namespace: str) -> list[Ref]:

@@ -13,8 +13,9 @@ from clusterproof.checker.k8s.drill.run import DrillPlan
 from clusterproof.checker.k8s.drill.simulate.cluster import DrilledCluster
 from clusterproof.checker.k8s.events.catalogue import CHANGE
 from clusterproof.checker.k8s.events.script import UPDATED_KINDS, Transition, Wave
-from clusterproof.checker.k8s.mistakes.changes.comparison import Change, with_objects
+from clusterproof.checker.k8s.mistakes.changes.comparison import Change
 from clusterproof.checker.k8s.mistakes.changes.rollouts import has_new_template
+from clusterproof.checker.k8s.mistakes.versions import with_objects
 from clusterproof.groups import grouped
 from clusterproof.models.kubernetes import api
 from clusterproof.models.kubernetes.api.refs import Ref

@@ -16,6 +16,7 @@ from clusterproof.checker.k8s.cluster.appliers import Delivery
 from clusterproof.checker.k8s.mistakes.changes.deployers import Lifecycle, is_protected
 from clusterproof.checker.k8s.mistakes.changes.render_errors import RenderErrors, render_errors
 from clusterproof.checker.k8s.mistakes.changes.version import Version
+from clusterproof.checker.k8s.mistakes.versions import with_objects
 from clusterproof.data_classes import frozen
 from clusterproof.models.kubernetes.api import Manifests
 from clusterproof.models.kubernetes.api.masks import may_be_equal
@@ -268,20 +269,3 @@ def differing(old: Any, new: Any, path: tuple[Any, ...] = (), *, is_stored: bool
 def _is_withheld(old: object, new: object) -> bool:
     """Whether one value is what `--live` or a saved dump keeps of the other."""
     return is_digest_of(old, new) or is_digest_of(new, old) or may_be_equal(old, new)
-
-
-def with_objects(manifests: Manifests, other: Manifests, refs: Collection[Ref]) -> Manifests:
-    """The manifests in which some objects are as in other manifests. Those that the others lack are removed."""
-    if not refs:
-        return manifests
-    fields: dict[str, Any] = {"made": {**other.made, **manifests.made}}
-    fields["remarks"] = (
-        *manifests.remarks,
-        *(e for e in other.remarks if Ref(e.about[0], e.about[2], e.about[1]) in refs),
-    )
-    for name in attrs.fields_dict(Manifests).keys() - fields.keys():
-        own, theirs = getattr(manifests, name), getattr(other, name)
-        if isinstance(own, tuple) and all(hasattr(each, "metadata") for each in (*own[:1], *theirs[:1])):
-            kept = [each for each in own if Ref.to(each) not in refs]
-            fields[name] = (*kept, *(each for each in theirs if Ref.to(each) in refs))
-    return attrs.evolve(manifests, **fields)

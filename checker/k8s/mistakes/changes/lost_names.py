@@ -12,7 +12,8 @@ from clusterproof.checker.k8s.cluster.facts.dependencies.dependency import Origi
 from clusterproof.checker.k8s.cluster.facts.dependencies.discovery import find_dependencies
 from clusterproof.checker.k8s.cluster.facts.named_objects import named_by, needed_by, pods_in
 from clusterproof.checker.k8s.cluster.facts.simplifying import keys_in
-from clusterproof.checker.k8s.mistakes.changes.comparison import Change, Path, with_objects
+from clusterproof.checker.k8s.mistakes.changes.comparison import Change, Path
+from clusterproof.checker.k8s.mistakes.versions import with_objects
 from clusterproof.checker.request.request import Request
 from clusterproof.data_classes import frozen
 from clusterproof.models.kubernetes.api import Manifests, Service, Source

@@ -4,6 +4,7 @@ from collections.abc import Iterator, Sequence
 
 from attrs import evolve
 
+from clusterproof.checker.k8s.cluster.facts.named_objects import pods_in
 from clusterproof.checker.k8s.cluster.facts.scalers import scalers
 from clusterproof.checker.k8s.cluster.selecting import ready_pods, selected
 from clusterproof.checker.k8s.cluster.workload_index import WorkloadIndex
@@ -24,6 +25,7 @@ from clusterproof.models.kubernetes.decisions import resource_quota
 from clusterproof.models.kubernetes.decisions.admission.pod_creation import PodOrigin, create_pod
 from clusterproof.models.kubernetes.decisions.admission.surroundings import Surroundings
 from clusterproof.models.kubernetes.manifests.hooks import Operation, is_created
+from clusterproof.models.kubernetes.manifests.pod_specs import pod_origins
 from clusterproof.models.kubernetes.setup.workloads import Workload, full_name, identity_of, replicas_of, workloads_of
 
 _CALLS = "The webhook {1} of {0:kind} calls port {port} of {2:kind}, "
@@ -114,9 +116,13 @@ def refused_job(facts: ManifestFacts) -> Iterator[Note]:
     manifests = facts.manifests
     around = Surroundings([manifests], facts.kubernetes_version)
     stored = {Ref.to(each) for each in manifests.written if each.is_stored or each.made_by}
-    for owner, job in _jobs_to_run(manifests, stored):
-        ref = Ref.to(owner)
-        if (refusal := next(_refusals(PodOrigin(ref, job.template, owner.source), manifests, around), None)) is None:
+    owners: dict[Ref, Job | CronJob] = {Ref.to(each): each for each in manifests.cron_jobs}
+    # The Job of a dump may have run before the rules changed.
+    owners |= {Ref.to(each): each for each in manifests.jobs if Ref.to(each) not in stored}
+    origins = {each.owner: each for each in pod_origins(manifests)}
+    for ref, _, _ in pods_in(manifests):
+        owner = owners.get(ref)
+        if owner is None or (refusal := next(_refusals(origins[ref], manifests, around), None)) is None:
             continue
         note = note_on(owner, refusal.by, why=refusal.why.rstrip("."))
         # A hook of the first installation alone may run before the object exists that would refuse it.
@@ -126,13 +132,6 @@ def refused_job(facts: ManifestFacts) -> Iterator[Note]:
             yield evolve(note, objects=(ref,), case="invalid", only_warns=ref in stored)
         else:
             yield evolve(note, case="open" if is_open else "", only_warns=is_open)
-
-
-def _jobs_to_run(manifests: api.Manifests, stored: set[Ref]) -> Iterator[tuple[Job | CronJob, Job]]:
-    """Each object with the Job that it stands for. The Job of a dump may have run before the rules changed."""
-    jobs: list[tuple[Job | CronJob, Job]] = [(e, e) for e in manifests.jobs if Ref.to(e) not in stored]
-    jobs += ((each, each.job) for each in manifests.cron_jobs if not each.suspend)
-    return ((owner, job) for owner, job in jobs if job.parallelism and job.completions != 0 and not job.suspend)
 
 
 def _refusals(origin: PodOrigin, manifests: api.Manifests, around: Surroundings) -> Iterator[PodRefusal]:

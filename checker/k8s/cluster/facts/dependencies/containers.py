@@ -33,16 +33,17 @@ def named_by_containers(
 ) -> Iterator[Dependency]:
     """The Services that the containers of these workloads name.
 
-    own: the Services of each workload. Among the calls of these, only those of probes and init containers count.
+    own: the Services of each long-running workload. Among the calls of these, only those of probes and init containers
+    count. A Job gets no guesses.
     """
     configurations, settings = Configurations(written), _GuessCollector(hosts, own)
     for name, workload in workloads.items():
-        namespace = workload.metadata.namespace
+        namespace, may_guess = workload.metadata.namespace, with_guesses and name in own
         for configuration in configurations.of(workload):
             for each in command_dependencies(name, configuration, hosts, namespace):
-                if each.is_certain or (with_guesses and each.service not in own[name]):
+                if each.is_certain or (may_guess and each.service not in own[name]):
                     yield each
-            if with_guesses:
+            if may_guess:
                 settings.add(name, namespace, configuration)
     yield from settings.dependencies()
 

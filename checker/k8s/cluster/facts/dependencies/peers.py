@@ -12,7 +12,7 @@ from collections.abc import Iterator
 from clusterproof.checker.k8s.cluster.facts.dependencies.configuration import Configurations
 from clusterproof.checker.k8s.cluster.facts.dependencies.declarations import QUORUM
 from clusterproof.checker.k8s.cluster.facts.dependencies.dependency import Dependency, service_name
-from clusterproof.checker.k8s.cluster.facts.dependencies.discovery import Dependencies
+from clusterproof.checker.k8s.cluster.facts.dependencies.discovery import Dependencies, may_spare_first_pod
 from clusterproof.checker.k8s.cluster.facts.dependencies.modelled import (
     effect_of,
     finds_unready_peers,
@@ -77,16 +77,18 @@ def guessed_waits(manifests: api.Manifests, dependencies: Dependencies) -> Itera
 
 
 def waits_for_own_services(manifests: api.Manifests, dependencies: Dependencies) -> Iterator[GuessedWait]:
-    """A pod calls a Service that selects it. If that lists unready pods, a probe and a lookup find the pod itself."""
+    """A pod may call a Service that selects it. If that lists unready pods, a probe and a lookup find the pod."""
     workloads = {full_name(each): each for each in workloads_of(manifests)}
     services = {service_name(each): each for each in manifests.services}
-    for call in (each for each in dependencies.own_calls if each.workload in workloads and each.service in services):
-        service = services[call.service]
+    for call in (each for each in dependencies.calls if may_spare_first_pod(each, dependencies.services_of)):
+        workload, service = workloads.get(call.workload), services.get(call.service)
+        if workload is None or service is None or (call.workload, call.service) in dependencies.declared:
+            continue
         finds_its_address = all(each.is_lookup for each in call.destinations) and service.publish_not_ready_addresses
         ports = {None, *(each.port for each in service.ports)}
         has_port = service.cluster_ip == "None" or all(each.port in ports for each in call.destinations)
         if not (finds_its_address or (has_port and finds_unready_peers(call, manifests, dependencies))):
-            yield GuessedWait(workload=workloads[call.workload], service=service, call=call)
+            yield GuessedWait(workload=workload, service=service, call=call)
 
 
 def _is_for_peers(service: api.Service, workload: Workload) -> bool:

@@ -71,7 +71,7 @@ JOBS = {
 LIMITS = {
     "mebibytes": ("", [workload("web", {"resources": {"limits": {"memory": "512Mi"}}})]),
     "half a byte": ("fails", [workload("web", TINY)]),
-    "without replicas": ("warns", [workload("web", TINY, replicas=0)]),
+    "without replicas": ("", [workload("web", TINY, replicas=0)]),
     "with a VerticalPodAutoscaler": ("warns", [workload("web", TINY), VERTICAL]),
 }
 PORTS = {

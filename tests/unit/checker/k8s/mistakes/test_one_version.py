@@ -136,7 +136,7 @@ PAIRS: dict[str, tuple[str, Objects, Objects]] = {
         [with_claims({"chart": "k8s-web2"})],
     ),
     "a misspelt annotation": (
-        "warns idle-annotation",
+        "fails idle-annotation",
         [workload(marks=said(need="kubernetes"))],
         [workload(marks=said(needs="kubernetes"))],
     ),
