@@ -20,7 +20,9 @@ from clusterproof import (
     require,
     state,
     unbounded,
+    weak,
 )
+from clusterproof.checker.search.engines import choice
 from clusterproof.networks import Bag, Network
 from clusterproof.testing import PropertyFailed, check, check_system, explore_system, to_state_machine
 
@@ -45,6 +47,9 @@ class Shared:
     count: int = 0
     active: Map[int, bool] = Map({0: True, 1: False})
     sent: Bag[Ping] = frozenset()
+    asleep: frozenset[int] = frozenset()
+    is_broken: bool = False
+    shown: int = 0
 
 
 @always
@@ -187,6 +192,162 @@ def listeners(*, is_ordered: bool):
     return system_of(peer, network)
 
 
+def with_fault(system, effect=lambda _: None):
+    """Return the system with a fault that may happen once."""
+    world = Component("world")
+
+    @world.fault
+    def strike(s: Shared) -> None:
+        s.is_broken = True
+        effect(s)
+
+    return system_of(*system.components, world, budgets={**system.budgets, strike: 1})
+
+
+def after_a_fault(*, is_ordered: bool):
+    """Only a fault makes the second thread take the locks in its own order."""
+
+    @process(ids=[0, 1])
+    async def thread(s: Shared, me: int) -> None:
+        await label("choose")
+        first: int = me if s.is_broken and not is_ordered else 0
+        await acquire(s, first)
+        await acquire(s, 1 - first)
+        await label("release")
+        s.free[0] = s.free[1] = True
+
+    return with_fault(system_of(thread))
+
+
+def beside_a_report(*, is_ordered: bool):
+    """An unrelated action recomputes a field, so that a large search uses partial-order reduction."""
+    status = Component("status", fair=weak)
+
+    @status.action(recomputes=True, writes=("shown",))
+    def report(s: Shared) -> None:
+        s.shown = len(s.taken)
+
+    return system_of(*locks_in_one_field(is_ordered=is_ordered).components, status)
+
+
+def queue(*, is_ordered: bool):
+    """Consumers sleep in a loop until there is an item. Without an order, they keep the mutex meanwhile."""
+
+    @process
+    async def producer(s: Shared) -> None:
+        sent: int = 0
+        while sent < 2:
+            await acquire(s, 0)
+            await label("put")
+            sent += 1
+            s.count, s.asleep, s.free[0] = s.count + 1, frozenset(), True
+
+    @process(ids=[0, 1])
+    async def consumer(s: Shared, me: int) -> None:
+        while True:
+            await acquire(s, 0)
+            await label("test")
+            while s.count == 0:
+                s.asleep, s.free[0] = s.asleep | {me}, is_ordered
+                await label("wait")
+                require(me not in s.asleep and (s.free[0] or not is_ordered))
+                s.free[0] = False
+                await label("test_again")
+            s.count, s.free[0] = s.count - 1, True
+
+    return system_of(producer, consumer)
+
+
+def crashing_producer():
+    """The consumers sleep for good, because the producer has crashed outside the mutex."""
+    system = queue(is_ordered=True)
+    producer = system.components[0]
+
+    def crash(s: Shared) -> None:
+        require(producer.at(s) == "acquire")
+        producer.restart(s, at="done")
+
+    return with_fault(system, crash)
+
+
+def crashing_holder(*, is_freed: bool):
+    """A thread crashes while it holds the lock, and starts again."""
+
+    @process(ids=[0, 1, 2])
+    async def thread(s: Shared, me: int) -> None:
+        await label("think")
+        await acquire(s, 0)
+        await label("release")
+        s.free[0] = True
+
+    def crash(s: Shared) -> None:
+        require(thread.at(s, 0) == "release")
+        thread.restart(s, 0)
+        s.free[0] = is_freed
+
+    return with_fault(system_of(thread), crash)
+
+
+def full_buffer():
+    """The only consumer has left, so the producers sleep in a loop beside a full buffer."""
+
+    @process(ids=[0, 1])
+    async def producer(s: Shared, me: int) -> None:
+        while True:
+            await acquire(s, 0)
+            await label("test")
+            while s.count == 1:
+                s.asleep, s.free[0] = s.asleep | {me}, True
+                await label("wait")
+                require(me not in s.asleep and s.free[0])
+                s.free[0] = False
+                await label("test_again")
+            s.count, s.free[0] = 1, True
+
+    @process
+    async def consumer(s: Shared) -> None:
+        await label("take")
+        require(s.free[0] and s.count == 1)
+        s.count, s.asleep = 0, frozenset()
+
+    return system_of(producer, consumer)
+
+
+def pipeline():
+    """Two workers wait in the middle of their work for a source that has reached its bound."""
+
+    @process
+    async def source(s: Shared) -> None:
+        while True:
+            await label("make")
+            await label("put")
+            require(s.shown < 2)
+            s.shown, s.count = s.shown + 1, s.count + 1
+
+    @process(ids=[0, 1])
+    async def worker(s: Shared, me: int) -> None:
+        while True:
+            await label("prepare")
+            await label("take")
+            require(s.count > 0)
+            s.count -= 1
+
+    return with_fault(system_of(source, worker))
+
+
+def broken_barrier():
+    """Two threads wait at a barrier for a third, which has crashed."""
+
+    @process(ids=[0, 1, 2])
+    async def thread(s: Shared, me: int) -> None:
+        await label("arrive")
+        s.taken |= {me}
+        await label("leave")
+        require(len(s.taken) == 3)
+
+    return with_fault(system_of(thread), lambda s: thread.restart(s, 0, at="done"))
+
+
 def idle_master():
     """Both workers have asked for a job, and the master has none left."""
     network = Network("sent")
@@ -292,7 +453,19 @@ def verdicts(result):
 
 @pytest.mark.parametrize("engine", ["reference", pytest.param("learned", marks=pytest.mark.slow)])
 @pytest.mark.parametrize(
-    "threads", [philosophers, locks_in_one_field, spin_locks, greetings, upgrades, sleepers, listeners]
+    "threads",
+    [
+        philosophers,
+        locks_in_one_field,
+        spin_locks,
+        greetings,
+        upgrades,
+        sleepers,
+        listeners,
+        after_a_fault,
+        beside_a_report,
+        queue,
+    ],
 )
 def test_a_circle_is_refuted_and_an_order_is_proved(threads, engine):
     """The mended system has no verdict on deadlocks, because the default rule proves less than that name says."""
@@ -313,12 +486,41 @@ def test_a_circle_is_refuted_and_an_order_is_proved(threads, engine):
         spent_server(),
         greetings(is_ordered=True, losses=1),
         greetings(is_ordered=True, losses=unbounded),
+        queue(is_ordered=True),
+        crashing_producer(),
+        full_buffer(),
+        pipeline(),
+        broken_barrier(),
     ],
 )
 def test_rest_is_no_deadlock(system):
     """Each of these has a state without a step, in which two processes wait."""
     assert verdicts(check_system(system)) == {"is-counted": "PROVED"}
     assert verdicts(check_system(evolve(system, deadlock="forbidden")))["no-deadlock"] == "REFUTED"
+
+
+@pytest.mark.parametrize("is_freed", [False, True])
+def test_a_crash_must_free_the_lock(is_freed):
+    """Those who wait for the lock of a crashed holder hang, and each of them could let the others go on."""
+    found = verdicts(check_system(crashing_holder(is_freed=is_freed)))
+    assert found.get("no-deadlock") == (None if is_freed else "REFUTED")
+
+
+def test_naming_a_property_keeps_the_rule():
+    """A cluster always names its properties, so a name must not decide whether a deadlock counts."""
+    found = check_system(philosophers(is_ordered=False), properties=["is-counted"])
+    assert verdicts(found) == {"no-deadlock": "REFUTED", "is-counted": "PROVED"}
+
+
+@pytest.mark.slow
+@pytest.mark.parametrize("is_ordered", [False, True])
+def test_partial_order_reduction_keeps_the_rule(is_ordered, monkeypatch):
+    """The proof with postponed reports finds the circle, and no search in all orders follows for its sake."""
+    monkeypatch.setattr(choice, "SMALL_STATES", 2)
+    found = check_system(beside_a_report(is_ordered=is_ordered))
+    assert verdicts(found) == {"is-counted": "PROVED"} | ({} if is_ordered else {"no-deadlock": "REFUTED"})
+    assert found.exhaustive
+    assert found.explorations[-1].merged
 
 
 def test_a_circle_can_be_allowed():
@@ -345,6 +547,13 @@ def test_the_default_rule_is_no_property_of_its_own():
     assert verdicts(named) == {"no-deadlock": "UNDETERMINED"}
     endless = System(Shared(), components=[thread], properties=[counts_to_three], bounds=Bounds(states=1_000))
     assert check(endless).states < 10
+
+
+@pytest.mark.slow
+@pytest.mark.parametrize("threads", [after_a_fault, beside_a_report, queue])
+def test_random_runs_find_each_kind_of_circle(threads):
+    """A fault, a report and a loop hide nothing from `explore`."""
+    assert verdicts(explore_system(threads(is_ordered=False), seed=0, examples=20))["no-deadlock"] == "REFUTED"
 
 
 @pytest.mark.slow

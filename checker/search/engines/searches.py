@@ -72,14 +72,15 @@ class Searches:
             self.options.on_refuted(refuted, states)
 
     def still_open(self) -> list[PropertyInstance]:
-        """The undecided properties, except those whose object has a counterexample that may not be the shortest."""
+        """The undecided properties, except those whose object has a counterexample that may not be the shortest.
+
+        None is left if nobody has asked for them, because no search goes on for their sake.
+        """
         answers = self.answers.values()
         refuted = {each.instance.key for each in answers if not all(one.shortest for one in each.counterexamples)}
-        return [
-            each.instance
-            for each in answers
-            if each.verdict is Verdict.UNDETERMINED and each.instance.key not in refuted
-        ]
+        undecided = [each.instance for each in answers if each.verdict is Verdict.UNDETERMINED]
+        left = [each for each in undecided if each.key not in refuted]
+        return [] if all(each.is_incidental for each in left) else left
 
     @property
     def is_stopped(self) -> bool:

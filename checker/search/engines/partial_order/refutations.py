@@ -82,7 +82,8 @@ class Refutations:
             known = searches.answers.get(instance)
             is_proved = known is not None and known.verdict in (Verdict.PROVED, None)
             is_refuted_by_runs = known is not None and ALL_DECIDED in parts_of(known.reason)
-            if suspected and not is_refuted_by_runs and (is_proved or instance in searches.still_open()):
+            is_open = instance.is_incidental or instance in searches.still_open()
+            if suspected and not is_refuted_by_runs and (is_proved or is_open):
                 answer = replayed_refutation(suspected, self.compiled, searches.options.until)
                 searches.keep([answer] if answer else [], self._states)
 
