@@ -20,10 +20,12 @@ from clusterproof.checker.check.random_runs import LENGTH, STEPS_PER_CALL, cost_
 from clusterproof.checker.check.selection import instances_of, out_of_scope, result_for, selected, with_traces
 from clusterproof.checker.interrupts import deferred_interrupts
 from clusterproof.checker.results.audit import Audit
+from clusterproof.checker.results.reasons import Disputed, joined_reasons
 from clusterproof.checker.results.result import CheckResult, PropertyResult
 from clusterproof.checker.results.stop_reason import NO_TIME, StoppedBy
 from clusterproof.checker.results.trace import Trace
 from clusterproof.checker.results.verdict import Verdict
+from clusterproof.checker.results.withdrawn_proofs import with_disputes_settled
 from clusterproof.checker.search.replay.replay import START_SEED
 from clusterproof.checker.search.shared.answers import Counterexample, EngineAnswer, located
 from clusterproof.checker.search.shared.breadth_first import Path
@@ -51,13 +53,12 @@ RUNS_PER_START = 2
 SHORTENING_SECONDS, SHORTENING_STATES = 5.0, 1_000
 
 REPORT_IT = "the audit found this after a proof: please report it as a bug of clusterproof"
-CONTRADICTED = "the audit contradicts another proof of this check; add --reductions off"
 
 
 def audited(result: CheckResult, system: System[Any], bounds: Bounds, parts: int = 1) -> CheckResult:
     """Audit the proofs of a result, and return the new result.
 
-    If a run breaks a property, that is REFUTED, and the other proofs that used a reduction become UNDETERMINED.
+    If a run breaks a property, that is an ERROR, and no other proof stands.
     bounds: only the seconds and the memory apply.
     parts: the number of audits in one check, which share the least number of steps.
     """
@@ -68,8 +69,8 @@ def audited(result: CheckResult, system: System[Any], bounds: Bounds, parts: int
         runs = _Runs(compiled, _proved(compiled, result.properties), watchdog, max(LENGTH, 2 * result.depth))
         found, cut = runs.take(max(steps_for(result) - MIN_STEPS + MIN_STEPS // parts, 1))
     audit = Audit(runs=runs.count, steps=runs.steps, failed=bool(found), cut=cut)
-    properties = _corrected(result.properties, found) if found else result.properties
-    return attrs.evolve(result, properties=properties, audit=audit, seconds=result.seconds + work_clock.now() - started)
+    properties, seconds = _with_findings(result.properties, found), result.seconds + work_clock.now() - started
+    return with_disputes_settled(attrs.evolve(result, properties=properties, audit=audit, seconds=seconds))
 
 
 def steps_for(result: CheckResult) -> int:
@@ -93,15 +94,16 @@ def _proved(compiled: Compiled, results: Sequence[PropertyResult]) -> list[Prope
     ]
 
 
-def _corrected(results: Sequence[PropertyResult], found: Sequence[PropertyResult]) -> tuple[PropertyResult, ...]:
-    """Replace the audited proofs: by a finding of the audit, or else by UNDETERMINED."""
+def _with_findings(results: Sequence[PropertyResult], found: Sequence[PropertyResult]) -> tuple[PropertyResult, ...]:
+    """Replace some audited proofs by what the audit has found against them."""
     findings = {one.key: one for one in found}
 
-    def corrected(one: PropertyResult) -> PropertyResult:
-        undetermined = attrs.evolve(one, verdict=Verdict.UNDETERMINED, reason=CONTRADICTED)
-        return attrs.evolve(findings.pop(one.key, undetermined), reductions=one.reductions)
+    def disputed(one: PropertyResult) -> PropertyResult:
+        finding = findings.pop(one.key)
+        reason = joined_reasons([finding.reason, Disputed(REPORT_IT)])
+        return attrs.evolve(finding, reason=reason, reductions=one.reductions)
 
-    return tuple(corrected(one) if one.needs_audit else one for one in results)
+    return tuple(disputed(one) if one.needs_audit and one.key in findings else one for one in results)
 
 
 @define(eq=False)
@@ -184,8 +186,9 @@ class _Runs:
         found = shrunk(context, found, until, self.watchdog.interrupted, SHORTENING_STATES)
         drawn = {} if row in compiled.initial_rows() else {START_SEED: self.seeds[row]}
         compiled.starts = [row] if drawn else compiled.starts
-        reason = f"{found.says}; {REPORT_IT}"
-        answer = EngineAnswer(instance=found.instance, verdict=Verdict.REFUTED, reason=reason, counterexamples=(found,))
+        answer = EngineAnswer(
+            instance=found.instance, verdict=Verdict.REFUTED, reason=found.says, counterexamples=(found,)
+        )
         result = with_traces(compiled, answer, len(context.visited.rows))
         return attrs.evolve(result, traces=tuple(_marked(trace, drawn) for trace in result.traces))
 

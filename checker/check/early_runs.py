@@ -104,5 +104,5 @@ class EarlyRuns:
             if results[instance].verdict is Verdict.UNDETERMINED:
                 joined[instance] = found
             elif results[instance].verdict in (Verdict.PROVED, None):
-                joined[instance] = attrs.evolve(found, verdict=Verdict.ERROR, reason=CONTRADICTION)
+                joined[instance] = attrs.evolve(found, reason=CONTRADICTION)
         return joined

@@ -1,8 +1,7 @@
 """Asks the kernel about the verdicts on a user's specification: see docs/adr/kernel.md.
 
 It replays each counterexample, repeats proofs of up to about 1,000 states, and samples larger ones. A violation that it
-finds between two timers is REFUTED. If it contradicts a verdict in another way, that verdict and all proofs are
-UNDETERMINED.
+finds between two timers is REFUTED. If it contradicts a verdict in another way, that verdict is disputed.
 """
 
 from __future__ import annotations
@@ -23,6 +22,7 @@ from clusterproof.checker.kernel.graph import Graph, Move, Node, Obligation, tex
 from clusterproof.checker.kernel.steps import Call, Semantics
 from clusterproof.checker.kernel.verdicts import Verdicts, Violation
 from clusterproof.checker.results.audit import SecondOpinion
+from clusterproof.checker.results.reasons import Disputed
 from clusterproof.checker.results.result import CheckResult, PropertyResult, limited
 from clusterproof.checker.results.stop_reason import NO_TIME, StoppedBy
 from clusterproof.checker.results.trace import Trace
@@ -67,7 +67,7 @@ def with_second_opinion(
     bounds: Bounds,
     look: EngineRun | None,
 ) -> CheckResult:
-    """The result after the kernel has tried its verdicts. One that it contradicts is UNDETERMINED, as are all proofs.
+    """The result after the kernel has tried its verdicts. One that it contradicts gets a `Disputed` reason.
 
     answers: the obligations of the check, with the results that `result` has for them.
     bounds: only the seconds and the memory apply.
@@ -286,19 +286,12 @@ class _Opinion:
             return True
 
     def corrected(self, result: PropertyResult) -> PropertyResult:
-        """A result, as UNDETERMINED if the two implementations disagree about it, or about anything beside a proof."""
+        """A result, with the reason if the two implementations disagree about it."""
         if id(result) in self.refuted:
             return self.refuted[id(result)]
-        is_exhaustive_proof = result.verdict is Verdict.PROVED and result.rests_on_every_state
-        if not self.contradicted or not (id(result) in self.contradicted or is_exhaustive_proof):
-            return result if self.timelock is None else limited(result, [self.timelock])
-        own = self.contradicted.get(id(result))
-        reason = (
-            "the reference interpreter contradicts another verdict"
-            if own is None
-            else f"the reference interpreter disagrees: {own}"
-        )
-        return attrs.evolve(result, verdict=Verdict.UNDETERMINED, reason=reason, traces=())
+        if (why := self.contradicted.get(id(result))) is not None:
+            return attrs.evolve(result, reason=Disputed(f"the reference interpreter disagrees: {why}"), traces=())
+        return result if self.timelock is None else limited(result, [self.timelock])
 
 
 def _text(found: Violation) -> str:

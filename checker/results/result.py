@@ -12,7 +12,7 @@ from clusterproof.checker.results.cell import EventCell
 from clusterproof.checker.results.contradiction import Contradiction
 from clusterproof.checker.results.coverage import PROVES_NOTHING, Coverage
 from clusterproof.checker.results.displayed import Displayed
-from clusterproof.checker.results.reasons import joined_reasons, parts_of
+from clusterproof.checker.results.reasons import Disputed, joined_reasons, parts_of
 from clusterproof.checker.results.reductions import Reduction, in_order, is_reduced, reductions_json
 from clusterproof.checker.results.scenarios import PlayedScenarios
 from clusterproof.checker.results.statistics import FunctionStatistics
@@ -93,6 +93,11 @@ class PropertyResult(Displayed):
     def found_nothing(self) -> bool:
         """Whether a random search has tested it, without a counterexample."""
         return PROVES_NOTHING in parts_of(self.reason)
+
+    @property
+    def is_disputed(self) -> bool:
+        """Whether a run, the audit, the kernel or another search has contradicted its search."""
+        return any(isinstance(each, Disputed) for each in parts_of(self.reason))
 
     @property
     def is_voided(self) -> bool:

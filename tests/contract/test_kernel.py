@@ -119,7 +119,7 @@ def test_a_wrong_proof_is_undetermined(broken: Any, reason: str, monkeypatch: py
     monkeypatch.setattr(Compiled, "steps", only_the_first)
     wrong, other, goal = check_system(oven(broken, is_not_cold, gets_warm), engine="reference").properties
 
-    assert (wrong.verdict, other.verdict, goal.verdict) == (Verdict.UNDETERMINED, Verdict.UNDETERMINED, Verdict.PROVED)
+    assert (wrong.verdict, other.verdict, goal.verdict) == (Verdict.ERROR, Verdict.UNDETERMINED, Verdict.PROVED)
     assert wrong.reason.endswith(reason)
 
 

@@ -244,9 +244,9 @@ def test_random_walks_tell_the_pair_apart(flaw: Any, in_python: bool, monkeypatc
 
 # --- planted defects
 def reason_of(system: System[Any]) -> str:
-    """Return why the only property is UNDETERMINED."""
+    """Return why the only property is an ERROR."""
     (result,) = check_system(system).properties
-    assert result.verdict is Verdict.UNDETERMINED
+    assert result.verdict is Verdict.ERROR
     return result.reason
 
 

@@ -121,7 +121,7 @@ def test_lost_orders_are_noticed(system: Any, right: Verdict, reason: str, monke
     monkeypatch.setattr(Schema, "_keep_order_of_serials", lambda _: None)
     wrong = Verdict.PROVED if right is Verdict.REFUTED else Verdict.REFUTED
 
-    assert verdicts(system) == [wrong, Verdict.UNDETERMINED]
+    assert verdicts(system) == [wrong, Verdict.ERROR]
     assert reason in answer(system).reason
 
 
@@ -253,7 +253,7 @@ def test_what_statements_share_is_noticed(action: Any, monkeypatch: pytest.Monke
         monkeypatch.setattr(outer_objects, "_IMMUTABLE", {ContextVar})
         monkeypatch.setattr(Tracer, "run", lambda _, function, *arguments: function(*arguments))
 
-        assert verdicts(system, engine="learned") == [Verdict.PROVED, Verdict.UNDETERMINED]
+        assert verdicts(system, engine="learned") == [Verdict.PROVED, Verdict.ERROR]
         assert Reduction.STATEMENT_CACHE in answer(system, engine="learned", audit=False).rests_on
         assert answer(system, engine="learned", reductions=False).verdict is Verdict.REFUTED
 

@@ -129,7 +129,7 @@ def test_what_only_a_proof_sees_broken_is_no_counterexample(without_single_order
 
 
 def test_a_proof_against_a_counterexample(monkeypatch):
-    """If a faulty reduction proves what a single order has refuted, the answer is an ERROR with the counterexample."""
+    """If a faulty reduction proves what a single order has refuted, that is an ERROR, and no other proof stands."""
     c = Component("c", fair=weak)
     late_traps.copying_only_one(c)
     late_traps.passing_one(c)
@@ -145,7 +145,7 @@ def test_a_proof_against_a_counterexample(monkeypatch):
     )
     result = check_system(system)
 
-    assert verdicts(result) == {"never-copied": Verdict.ERROR, "no-alarm": Verdict.PROVED}
+    assert verdicts(result) == {"never-copied": Verdict.ERROR, "no-alarm": Verdict.UNDETERMINED}
     assert (result.properties[0].reason, len(result.traces)) == (CONTRADICTION, 1)
 
 

@@ -270,7 +270,7 @@ def test_a_planted_fault_is_found(reduction: Reduction, monkeypatch: pytest.Monk
 
     proved = {(one.name, one.object_name): one for one in unaudited.properties if one.verdict is Verdict.PROVED}
     (found,) = (one for one in result.properties if "report it as a bug" in one.reason)
-    assert found.verdict is Verdict.REFUTED
+    assert found.verdict is Verdict.ERROR
     assert reduction in proved[found.name, found.object_name].rests_on
     assert not any(one.verdict is Verdict.PROVED for one in result.properties)
     trace = found.traces[0].run
@@ -286,11 +286,13 @@ def test_groups_that_influence_each_other_are_found(
     monkeypatch.chdir(tmp_path)
     Path("app.yaml").write_text("---".join(f"{workload(name, cpu='3')}---{service_of(name)}" for name in "ab"))
     words = "-f", "app.yaml", "--workers", "1", "--set", "node_cpu=4", "--property", "replicas-converge", "--cores", "1"
+    files = "--json", "run.json", "--out", "traces", "--html", "run.html"
 
-    assert main(["check", *words, "--json", "run.json", "--out", "traces", "--html", "run.html"]) == 1
+    assert main(["check", *words, "--try-fixes=off", *files]) == 4
     assert "Please report this as a bug" in " ".join(capsys.readouterr().out.split())
     assert json.loads(Path("run.json").read_text())["audit"]["failed"]
-    (trace,) = map(str, Path("traces").glob("replicas-converge*.json"))
+    traces = map(str, sorted(Path("traces").glob("replicas-converge*.json")))
+    trace = next(each for each in traces if "report it as a bug" in Path(each).read_text())
     assert main(["replay", trace]) == main(["pin", trace, "pins"]) == 0
     assert main(["kubectl", f"{trace}@0", "get", "pods"]) == 0
     assert "Pending" in capsys.readouterr().out

@@ -7,6 +7,7 @@ from collections.abc import Iterable
 import attrs
 from attrs import field
 
+from clusterproof.checker.results.reasons import Disputed
 from clusterproof.checker.results.statistics import joined_statistics
 from clusterproof.checker.results.stop_reason import (
     ALL_DECIDED,
@@ -23,7 +24,7 @@ from clusterproof.checker.search.shared.time_left import TimeLeft
 from clusterproof.data_classes import define
 from clusterproof.runtime.instances import PropertyInstance
 
-CONTRADICTION = (
+CONTRADICTION = Disputed(
     "two searches contradict each other: one found a trace, which --out saves, and the other says that there is none. "
     "This is a bug in clusterproof; please report it, and check with --reductions off"
 )

@@ -93,11 +93,11 @@ def audit_of(system: System[Any], bounds: Bounds | None = None) -> CheckResult:
 
 
 @pytest.mark.parametrize("false", [small, never_reaches_four, ends_at_zero], ids=lambda prop: prop.kind)
-def test_a_false_proof_is_refuted(false: Any) -> None:
+def test_a_false_proof_is_an_error(false: Any) -> None:
     """States, steps and the ends of runs are judged, and the other proofs are no longer trusted."""
     true, broken = audit_of(counting(not_negative, false)).properties
 
-    assert (true.verdict, broken.verdict) == (Verdict.UNDETERMINED, Verdict.REFUTED)
+    assert (true.verdict, broken.verdict) == (Verdict.UNDETERMINED, Verdict.ERROR)
     assert "report it as a bug" in " ".join(trace_text(broken.traces[0], "", 100).split())
 
 

@@ -15,7 +15,8 @@ from clusterproof.checker.request.subject import Preparation
 from clusterproof.checker.results.result import CheckResult, Exploration, PropertyResult
 from clusterproof.checker.results.stop_reason import INTERRUPTED
 from clusterproof.checker.results.verdict import Verdict
-from clusterproof.checker.running.one_check import OneCheck, with_time_left, without_proofs
+from clusterproof.checker.results.withdrawn_proofs import without_proofs
+from clusterproof.checker.running.one_check import OneCheck, with_time_left
 
 PROVED, REFUTED, UNDETERMINED, ERROR = Verdict.PROVED, Verdict.REFUTED, Verdict.UNDETERMINED, Verdict.ERROR
 
