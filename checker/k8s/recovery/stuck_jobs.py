@@ -1,6 +1,6 @@
-"""Finds the Jobs whose pods may never get a node.
+"""Finds the Jobs that need a search, such as those whose pods may never get a node.
 
-No Job has to recover from an event, so most get no search. For one of these, the search of a crashed container also
+No Job has to recover from an event, so most get no search. For a stuck one, the search of a crashed container also
 asks whether it finishes. This module only chooses where to ask; a failure always has a counterexample.
 """
 
@@ -8,13 +8,51 @@ from __future__ import annotations
 
 from collections.abc import Collection
 
-from clusterproof.checker.k8s.recovery.questions import JOB_KINDS
+from clusterproof.checker.k8s.cluster.whole import WholeCluster
+from clusterproof.checker.k8s.recovery.plan import WorkloadGroup
+from clusterproof.checker.k8s.recovery.questions import (
+    JOB_KINDS,
+    asks_for_convergence,
+)
+from clusterproof.checker.request.request import (
+    CRASH,
+    Request,
+)
+from clusterproof.limits import Effect
 from clusterproof.models.kubernetes.api.pods import PodSpec
 from clusterproof.models.kubernetes.api.refs import Ref
 from clusterproof.models.kubernetes.decisions.scheduler import may_run_on
 from clusterproof.models.kubernetes.decisions.scheduling.node_resources_fit import capacity_of, fits_request
+from clusterproof.models.kubernetes.explain.limits import ObjectLimit
 from clusterproof.models.kubernetes.setup.initial.pod_pools import pod_pools
 from clusterproof.models.kubernetes.state.scope import ClusterScope
+from clusterproof.properties.nodes import drain_is_not_blocked
+
+
+def asks_jobs_to_finish(group: WorkloadGroup, whole: WholeCluster, request: Request) -> bool:
+    """A pool that can grow may get a node for a Job, even of a kind that the cluster lacks now."""
+    has_jobs = any(Ref.named(name).kind in JOB_KINDS for name in group.workloads)
+    if not (has_jobs and any(each.start == CRASH for each in group.questions) and asks_for_convergence(request)):
+        return False
+    may_grow = whole.request.nodes and any(not each.only_for_drains for each in whole.present.pools)
+    return not may_grow and has_stuck_job(group.constants, group.workloads)
+
+
+def has_only_harmless_jobs(group: WorkloadGroup, whole: WholeCluster) -> bool:
+    """A Job need not run again. But a budget or a finalizer may keep its pod, and it may be refused or have needs."""
+    if any(Ref.named(name).kind not in JOB_KINDS for name in group.workloads):
+        return False
+    model = group.constants
+    if model.budgets or model.quotas or model.webhooks or model.has_needs:
+        return False
+    limits = whole.facts.limits(group.scope, group.workloads)
+    return not any(each.is_own and _needs_a_search(each) for each in limits)
+
+
+def _needs_a_search(of_job: ObjectLimit) -> bool:
+    """Without a budget, no drain waits for the start of a pod. But only a search reports a limit that voids a proof."""
+    may_block = of_job.concerns(drain_is_not_blocked) and not of_job.is_about_starts
+    return may_block or of_job.limit.kind.effect is Effect.VOIDS
 
 
 def has_stuck_job(scope: ClusterScope, workloads: Collection[str]) -> bool:

@@ -27,6 +27,7 @@ from clusterproof.checker.search.simulator import LimitError
 from clusterproof.checker.search.simulator.records import OwnActionError, StepLimitError
 from clusterproof.checker.search.walks.context import WalkContext
 from clusterproof.data_classes import define
+from clusterproof.errors import ImpureError, UserCodeError
 from clusterproof.excuses import Excuse
 from clusterproof.models.kubernetes.property_names import SURVIVE
 from clusterproof.properties.needed_excuses import needed_excuses
@@ -52,7 +53,9 @@ class Simulation:
     failure: str = field(init=False, default="")
     """Why the last of the other scenarios has no answer."""
     own_error: str = field(init=False, default="")
-    """What an action of the user has raised in a scenario, or that a scenario with such actions has not ended."""
+    """What a function of the user has raised in a scenario."""
+    is_restless: bool = field(init=False, default=False)
+    """Whether the user's own actions have kept a scenario from ending, as a controller that polls does."""
     needed_excuses: dict[str, Excuse] = field(init=False, factory=dict)
     """The workloads that still wait for a lost worker at the end of the last scenario. No repair brings one back."""
     _player: ScenarioPlayer | None = field(init=False, default=None)
@@ -114,12 +117,11 @@ class Simulation:
                     found = player.counterexamples(self._context_for(instances))
             elif player.had_outage and (instances := [each for each in self._of_outages if each.key not in known]):
                 found = player.counterexamples_in_outages(self._context_for(instances))
-        except (LimitError, ReplayError) as error:
+        except (LimitError, ReplayError, ImpureError, UserCodeError) as error:
             self.failure = f"a simulated run has no answer: {error}"
-            if isinstance(error, OwnActionError):
+            if isinstance(error, (OwnActionError, ImpureError, UserCodeError)):
                 self.own_error = str(error)
-            elif isinstance(error, StepLimitError) and own_actions_of(self.subject.system):
-                self.own_error = f"a run with your actions does not end: {error}.\n  use check to see its loop"
+            self.is_restless |= isinstance(error, StepLimitError) and bool(own_actions_of(self.subject.system))
         else:
             self.runs += 1
             self.needed_excuses = needed_excuses(player.state)

@@ -13,6 +13,7 @@ from clusterproof.checker.reports.terminal.caveats import caveats_of
 from clusterproof.checker.reports.terminal.proof_basis import merged_limits
 from clusterproof.checker.reports.terminal.table_layout import GAP, table_lines
 from clusterproof.checker.reports.terminal.wait_advice import advice_for, how_to_fail
+from clusterproof.checker.request.question import RECOVERY_PROPERTIES
 from clusterproof.checker.results.cell import (
     LIMITED,
     MAY_WAIT,
@@ -118,7 +119,8 @@ def event_table(outcome: ReportData, *, is_whole: bool) -> Iterator[str]:
 def meaning(outcome: ReportData) -> str:
     """The question that the table answers."""
     subject = outcome.subject
-    named = f"{series(subject.named)} {'holds' if len(subject.named) == 1 else 'hold'}" if subject.named else ""
+    names = [each for each in subject.named if subject.omits_recovery or each not in RECOVERY_PROPERTIES]
+    named = f"{series(names)} {'holds' if len(names) == 1 else 'hold'}" if names else ""
     claim = " and ".join(filter(None, ["" if subject.omits_recovery else "the pods come back", named]))
     if outcome.result.coverage is not None:
         return f'Random runs tested whether {claim}. The result "{NONE_FOUND}" is not a proof.'
