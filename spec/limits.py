@@ -187,11 +187,24 @@ class LimitKind(Enum):
     )
     IMPOSSIBLE_FAULT = (
         Effect.VOIDS,
-        "a fault that you have written or named, and that never changes the state in the search.",
+        "a fault that you have written or named, and that never happens in the search.",
         (
             "the fault {detail} never changes the state, so nothing is proved about it. "
             "Check that the system has what the fault needs. If it can rightly do nothing here, give it the budget 0"
         ),
+    )
+    HARMLESS_FAULT = (
+        Effect.WEAKENS,
+        "the harm of a fault of yours that restarts no process, and only writes values that the state has already.",
+        (
+            "the fault {detail} only writes values that are there already. "
+            "Check that it models the harm that you mean. If it can rightly do none here, give it the budget 0"
+        ),
+    )
+    NO_ACTION = (
+        Effect.VOIDS,
+        "all actions of your specification, because none of them ever changes the state.",
+        "no action ever changes the state, so nothing is proved. Check their conditions against the initial state",
     )
     NO_IMAGE_PULL = (
         Effect.VOIDS,

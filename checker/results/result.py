@@ -107,7 +107,10 @@ class PropertyResult(Displayed):
     @property
     def is_gap(self) -> bool:
         """Whether a random search leaves it UNDETERMINED for another reason than chance. A goal may be met by luck."""
-        return self.verdict is Verdict.UNDETERMINED and not self.found_nothing and self.kind != "reachable"
+        if self.verdict is not Verdict.UNDETERMINED or self.found_nothing:
+            return False
+        is_cut = any(isinstance(each, StopReason) for each in parts_of(self.reason))
+        return self.kind != "reachable" or self.vacuous or is_cut
 
     @property
     def counts_as(self) -> Verdict | None:
@@ -236,9 +239,11 @@ class CheckResult(Displayed):
     never_fired: tuple[str, ...] = ()
     """The actions that never changed a state."""
     never_struck: tuple[str, ...] = ()
-    """The faults that never changed a state."""
+    """The faults that never changed a state, and are not known to be harmless."""
     idle_faults: tuple[str, ...] = ()
-    """The same, and also the built-in faults that have a budget and no object to strike."""
+    """The faults with a budget that never changed a state or restarted a process, even if they have no object."""
+    harmless_faults: tuple[str, ...] = ()
+    """The user's faults that have restarted a process or written to the state, although it stayed the same."""
     marks: tuple[str, ...] = ()
     marks_missing: tuple[str, ...] = ()
     """The `cover` marks that were never reached."""
@@ -362,15 +367,18 @@ class CheckResult(Displayed):
         """The runs after which the specification raises an exception."""
         return tuple(trace for trace in self.traces if trace.kind == ERROR_KIND)
 
+    def allows(self, one: PropertyResult, fail_on: FailOn) -> bool:
+        """Whether an UNDETERMINED verdict of this search passes. After random runs, only chance is an excuse."""
+        return fail_on == "refuted" and not (self.engine == "explore" and one.is_gap)
+
     def exit_code(self, fail_on: FailOn = "undetermined") -> int:
         """The exit code for the verdicts alone, without accepted findings, mistakes and unread input.
 
         fail_on: "refuted" allows UNDETERMINED. After a random search, it does so only where chance is the reason.
         """
-        if self.coverage is not None and any(one.is_gap for one in self.properties):
-            fail_on = "undetermined"
         verdicts = [*(one.counts_as for one in self.properties), *(each.verdict for each in self.cells)]
-        return exit_code(verdicts, fail_on)
+        is_allowed = all(self.allows(one, fail_on) for one in self.properties)
+        return exit_code(verdicts, fail_on if is_allowed else "undetermined")
 
     def to_json(
         self, fail_on: FailOn = "undetermined", trace_json: Callable[[Trace], Any] | None = None

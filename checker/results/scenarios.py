@@ -35,6 +35,8 @@ class PlayedScenarios:
     """The random walks, which need a named fault or a test's own actions. They are not among the `runs`."""
     walked_steps: int = 0
     walked_states: int = 0
+    exercised: frozenset[str] = frozenset()
+    """The actions that have changed a state in some walk, and the properties that have made a claim in one."""
     crowded: int = 0
     """The runs that began with a crowded worker."""
     after_a_drain: int = 0
@@ -59,6 +61,7 @@ class PlayedScenarios:
             walks=self.walks + other.walks,
             walked_steps=self.walked_steps + other.walked_steps,
             walked_states=self.walked_states + other.walked_states,
+            exercised=self.exercised | other.exercised,
             crowded=self.crowded + other.crowded,
             after_a_drain=self.after_a_drain + other.after_a_drain,
             overlapped=self.overlapped | other.overlapped,

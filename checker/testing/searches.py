@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 import sys
-from collections.abc import Iterable, Sequence
+from collections.abc import Iterable
 from contextlib import chdir
 from types import CodeType, EllipsisType
 from typing import TYPE_CHECKING, Any
@@ -15,16 +15,13 @@ from clusterproof.checker.results.result import CheckResult
 from clusterproof.checker.running.one_check import OneCheck
 from clusterproof.checker.search.shared.memory import rare_collections
 from clusterproof.checker.search.shared.time_left import SECONDS_AFTER_FAILURE
-from clusterproof.checker.testing.building import Source, source_of
+from clusterproof.checker.testing.building import source_of
 from clusterproof.checker.testing.current_test import current_test
 from clusterproof.checker.testing.failures import PropertyFailed, folder_of_test, passed, row
 from clusterproof.system import Bounds, System
 
 if TYPE_CHECKING:
     from hypothesis.database import ExampleDatabase
-
-    from clusterproof.checker.request.subject import Subject
-    from clusterproof.checker.running.one_search import OneSearch
 
 
 def check(
@@ -40,7 +37,7 @@ def check(
     reductions: bool = True,
     out: FilePath = "",
 ) -> CheckResult:
-    """Check a system exhaustively, and fail unless every property that makes a claim is PROVED.
+    """Check a system exhaustively, and fail unless every property that applies is PROVED.
 
     A cluster must recover from all events, unless the test names events, faults, actions or its own components.
     Every search is complete, however long it takes.
@@ -51,7 +48,7 @@ def check(
 
     Args:
         system: the system to check.
-        properties: the names of the properties to check; default: all. A named one that makes no claim fails.
+        properties: the names of the properties to check; default: all. One that you wrote or named must make a claim.
         bounds: when to stop; default: the bounds of the system.
         engine: "auto", "reference" or "learned".
         allow_undetermined: whether to accept properties that could not be decided.
@@ -103,7 +100,8 @@ def explore(
 ) -> CheckResult:
     """Search a system at random, and fail if a counterexample is found. Passing proves nothing.
 
-    A cluster gets the same question as in `check`.
+    A cluster gets the same question as in `check`. If the runs miss a fault or a property, a check of 5,000 states
+    follows, and the test fails if that shows it to be impossible.
 
     Args:
         system: the system to search.
@@ -136,10 +134,12 @@ def explore(
         database = DatabaseSection(database, _key_of_test(sys._getframe(1).f_code))  # noqa: SLF001  (documented)
     if source := source_of(system):
         from clusterproof.checker.running.one_search import OneSearch
+        from clusterproof.checker.testing.in_tests import explore_source
 
         search = OneSearch(profile=profile, bounds=bounds or Bounds(), examples=examples, seed=seed, database=database)
-        result, subject, is_complete = _explored_cluster(source, properties, search, notes)
-        return passed(result, system, subject, out, allow_undetermined=is_complete, notes=notes)
+        result, subject = explore_source(source, properties, search)
+        conventions.note_statistics(result)
+        return passed(result, system, subject, out, allow_undetermined=True, notes=notes)
     with rare_collections():
         result = explore_system(
             system,
@@ -153,23 +153,6 @@ def explore(
         )
     conventions.note_statistics(result)
     return passed(result, system, None, out, allow_undetermined=True, notes=notes)
-
-
-def _explored_cluster(
-    source: Source, properties: Sequence[str] | None, search: OneSearch, notes: Sequence[str]
-) -> tuple[CheckResult, Subject, bool]:
-    """The result, its subject, and whether it has no gap to report. Fails for a named property that no run tests."""
-    __tracebackhide__ = True
-    from clusterproof.checker.answering import exploring
-    from clusterproof.checker.testing import conventions, in_tests
-
-    result, subject = in_tests.explore_source(source, properties, search)
-    conventions.note_statistics(result)
-    has_failed = bool(result.error_traces) or in_tests.has_finding(result, subject)  # then gaps are only noise
-    is_complete = has_failed or not exploring.has_gaps(result)
-    if is_complete and not has_failed and (untested := in_tests.named_but_untested(result, subject)):
-        raise PropertyFailed("\n".join([*map(str, untested), *notes]))
-    return result, subject, is_complete
 
 
 def explore_overlaps(

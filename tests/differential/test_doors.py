@@ -121,5 +121,5 @@ def test_an_accepted_finding_hides_no_gap(monkeypatch):
     Path("app.yaml").write_text(as_text(*QUESTIONS["accepted"][2], workload("api")), encoding="utf-8")
     assert function_passes("explore", "upgrade")
 
-    monkeypatch.setattr("clusterproof.checker.answering.exploring.has_gaps", lambda _: True)
+    monkeypatch.setattr("clusterproof.checker.k8s.recovery.drawing.NOTHING_FOUND", "its time was over")
     assert not function_passes("explore", "upgrade")

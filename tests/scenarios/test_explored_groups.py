@@ -12,7 +12,7 @@ import pytest
 from support.kubernetes.group_manifests import AWAY_FROM, budget, service, workload
 
 from clusterproof import Bounds
-from clusterproof.checker.answering.exploring import explore_subject, has_gaps
+from clusterproof.checker.answering.exploring import explore_subject
 from clusterproof.checker.answering.preparing import prepare_for_walks
 from clusterproof.checker.answering.reexecution import execute_again
 from clusterproof.checker.reports.diagnostics.findings import finding_sections, findings
@@ -115,7 +115,7 @@ def test_an_impossible_counterexample_is_not_confirmed(tmp_path):
     result = with_confirmation(result, subject, math.inf)
 
     assert [(one.verdict, one.reason) for one in result.properties] == [(Verdict.UNDETERMINED, NOT_CONFIRMED)]
-    assert has_gaps(result)
+    assert result.exit_code("refuted") == 3
 
 
 def test_the_whole_cluster_is_walked_too(tmp_path):
@@ -133,5 +133,5 @@ def test_groups_without_a_walk_do_not_pass(tmp_path):
     """If the time is over before a group has its turn, the search has gaps."""
     subject = subject_of(tmp_path, workload("web"), service("web"), workload("db"), faults=faults())
 
-    assert has_gaps(explored(subject, 1, seconds=0))
-    assert not has_gaps(explored(subject, 1))
+    assert explored(subject, 1, seconds=0).exit_code("refuted") == 3
+    assert explored(subject, 1).exit_code("refuted") == 0

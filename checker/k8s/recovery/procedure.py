@@ -6,7 +6,7 @@ from collections.abc import Sequence
 from typing import TYPE_CHECKING
 
 from clusterproof.checker.k8s.recovery.account.closing import with_closed_account
-from clusterproof.checker.k8s.recovery.impossible import without_empty_answers
+from clusterproof.checker.k8s.recovery.impossible import with_what_runs_missed, without_empty_answers
 from clusterproof.checker.k8s.recovery.mistakes import with_mistakes
 from clusterproof.checker.k8s.recovery.plan import EventPlan
 from clusterproof.checker.k8s.recovery.planning import events_subject
@@ -56,6 +56,7 @@ class EventProcedure(Procedure):
 
         assert not scopes
         result = explore_events(timed.subject, timed.search.until(timed.end), timed.progress)
+        result = with_what_runs_missed(timed.subject, result) if result.coverage else result
         return timed.with_trials(_closed(timed.subject, result), ScenarioTrials)
 
 

@@ -16,7 +16,7 @@ from clusterproof.checker.reports.repository import in_repository
 from clusterproof.checker.request.subject import Subject
 from clusterproof.checker.results.result import CheckResult, PropertyResult
 from clusterproof.checker.results.trace import Trace
-from clusterproof.checker.results.verdict import FailOn, Verdict
+from clusterproof.checker.results.verdict import Verdict
 from clusterproof.suggested_changes import SuggestedChange
 from clusterproof.wording import listed, paragraph
 
@@ -29,15 +29,17 @@ _BY_VERDICT: dict[Verdict, tuple[State, Reason]] = {
 }
 
 
-def verdict_answer(one: PropertyResult, subject: Subject, fail_on: FailOn, unrelated: Collection[str] = ()) -> Answer:
+def verdict_answer(
+    one: PropertyResult, subject: Subject, unrelated: Collection[str] = (), *, is_allowed: bool
+) -> Answer:
     """The answer for a property and an object.
 
-    fail_on: as for the exit code.
     unrelated: the objects whose fixes belong to other findings of the same trace.
+    is_allowed: whether it passes if it is UNDETERMINED.
     """
     if one.verdict is Verdict.REFUTED:
         return _finding(one, subject, unrelated)
-    return plain_answer(one, fail_on)
+    return plain_answer(one, is_allowed=is_allowed)
 
 
 def limit_answers(result: CheckResult, subject: Subject) -> Iterator[Answer]:
@@ -58,10 +60,10 @@ def limit_answers(result: CheckResult, subject: Subject) -> Iterator[Answer]:
         )
 
 
-def plain_answer(one: PropertyResult, fail_on: FailOn) -> Answer:
+def plain_answer(one: PropertyResult, *, is_allowed: bool) -> Answer:
     """The answer for a verdict, without the place and the story of a finding."""
     answer = Answer(name=one.name, about=one.object_name, state="not checked", text=one.reason, limits=one.caveats)
-    if one.verdict is Verdict.UNDETERMINED and fail_on == "refuted":
+    if one.verdict is Verdict.UNDETERMINED and is_allowed:
         return evolve(answer, reason=Reason.NONE_FOUND if one.found_nothing else Reason.ALLOWED)
     if one.verdict is not None:
         state, reason = _BY_VERDICT[one.verdict]

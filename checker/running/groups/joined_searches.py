@@ -10,21 +10,9 @@ import attrs
 
 from clusterproof.checker.results.coverage import Coverage
 from clusterproof.checker.results.result import CheckResult, PropertyResult
-from clusterproof.checker.results.stop_reason import StoppedBy, stopped_by
 from clusterproof.checker.results.verdict import Verdict
 from clusterproof.checker.running.groups.joined_groups import combined_results
 from clusterproof.checker.running.joined_properties import joined
-
-
-def has_walked(result: CheckResult) -> bool:
-    """Whether a search has finished a walk."""
-    return result.coverage is not None and result.coverage.walks > 0
-
-
-def is_late(result: CheckResult) -> bool:
-    """Whether the time was over before the first walk ended."""
-    reasons = [*(each.cut for each in result.explorations), *(one.reason for one in result.properties)]
-    return StoppedBy.SECONDS in map(stopped_by, reasons) and not has_walked(result)
 
 
 def joined_searches(results: Sequence[CheckResult], show: int = 0) -> CheckResult:

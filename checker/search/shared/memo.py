@@ -89,7 +89,10 @@ class Memo:
     compiled: Compiled
     max_calls: int | None = None
     """After this number of function calls, the next call of an action raises Cut."""
+    max_runs: int | None = None
+    """The same for the runs of actions, of which one call has many if it chooses."""
     calls: int = field(init=False, default=0)
+    runs: int = field(init=False, default=0)
     _actions: list[Tree] = field(init=False)
     _branches: dict[tuple[int, Branches], Tree] = field(init=False, factory=dict)
     """The evaluations of only some branches of an instance."""
@@ -109,8 +112,11 @@ class Memo:
         if node is None:
             if self.max_calls is not None and self.calls >= self.max_calls:
                 raise Cut(calls_bound(self.max_calls))
+            if self.max_runs is not None and self.runs >= self.max_runs:
+                raise Cut(calls_bound(self.max_runs))
             self.calls += 1
             node = self.compiled.evaluate(row, instance)
+            self.runs += node.runs
             self._actions[instance.number] = insert(
                 self._actions[instance.number], node.reads, row, node, str(instance)
             )

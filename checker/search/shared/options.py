@@ -37,6 +37,8 @@ class Options(SearchOptions):
     """Whether the learned engine also returns the states in which runs may end, and those in which time passes."""
     max_calls: int | None = None
     """The number of function calls after which an engine stops."""
+    max_runs: int | None = None
+    """The same for the reference engine, with a call for each option of `choose`."""
     max_renamed_calls: int | None = None
     """The same for the calls with which the learned engine tests symmetry. It stops between two levels."""
 

@@ -32,7 +32,7 @@ from clusterproof.runtime.instances import PropertyInstance
 
 def run(compiled: Compiled, properties: Sequence[PropertyInstance], options: Options) -> EngineRun:
     """Search a compiled system, and check the properties."""
-    memo = Memo(compiled, options.max_calls) if options.memo and not options.verify else None
+    memo = Memo(compiled, options.max_calls, options.max_runs) if options.memo and not options.verify else None
     functions = (compiled.evaluate, compiled.judge) if memo is None else (memo.evaluate, memo.judge)
     evaluate, judge = functions_of(options, *functions)
     findings = [Finding(instance) for instance in properties]
@@ -45,7 +45,7 @@ def run(compiled: Compiled, properties: Sequence[PropertyInstance], options: Opt
         search = Search(compiled, options, monitor, lambda paused: options.between_levels(paused, findings))
         search.run()
         if memo is not None:
-            memo.max_calls = None  # it bounds only the search
+            memo.max_calls = memo.max_runs = None  # they bound only the search
         stalling = SlowSteps(compiled, lambda: options.is_late).on(search.rows.__getitem__)
         found = answers(search, findings, partial(_find_loop, search, judge, stalling))
     finally:
