@@ -65,7 +65,8 @@ def verdicts(result):
 def test_a_circle_is_refuted_and_an_order_is_proved(threads, engine):
     """The mended system has no verdict on deadlocks, because the default rule proves less than that name says."""
     flawed = check_system(threads(is_ordered=False), engine=engine)
-    assert verdicts(flawed) == {"no-deadlock": "REFUTED", "is-counted": "PROVED"}
+    invariant = "UNDETERMINED" if threads is listeners else "PROVED"  # no action of the listeners ever happens
+    assert verdicts(flawed) == {"no-deadlock": "REFUTED", "is-counted": invariant}
     assert 'System(deadlock="allowed")' in flawed.traces[0].why.notes[-1]
     assert verdicts(check_system(threads(is_ordered=True), engine=engine)) == {"is-counted": "PROVED"}
 

@@ -96,12 +96,12 @@ def test_what_the_reference_refutes_is_refuted_as_shortly(name: str) -> None:
 
 @pytest.mark.parametrize(
     ("judged", "code", "strict_code"),
-    [(nothing_is_lost, 1, 1), (all_is_done, 0, 3), (a_job_may_be_lost, 0, 0), (says_nothing, 2, 2)],
+    [(nothing_is_lost, 1, 1), (all_is_done, 0, 3), (a_job_may_be_lost, 0, 0), (says_nothing, 3, 3)],
     ids=lambda value: getattr(value, "name", None),
 )
 def test_exit_codes(judged: Any, code: int, strict_code: int) -> None:
     """Without a counterexample the exit code is 0, or 3 if undetermined is a
-    failure; if nothing was checked it is 2.
+    failure; a property that can make no claim gives 3.
     """
     result = explore_system(shop(judged), seed=1, examples=10, steps=20)
 

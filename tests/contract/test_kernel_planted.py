@@ -186,7 +186,7 @@ def test_an_unseen_read_of_a_timer_is_noticed(timing: str, monkeypatch: pytest.M
 
     monkeypatch.setattr(Schema, "_note_time_read", lambda _: None)
 
-    assert verdicts(system) == [Verdict.PROVED, Verdict.REFUTED]
+    assert verdicts(system) == [Verdict.UNDETERMINED, Verdict.REFUTED]  # the search alone never takes the only action
 
 
 @pytest.mark.parametrize("timing", ["timed", "untimed"])

@@ -84,6 +84,11 @@ def desk(*actions: Callable[..., None], start: Desk | None = None, **options: An
     return System(start or Desk(), components=[clerk], properties=[is_good], budgets=budgets, **options)
 
 
+def restock(s: Desk) -> None:
+    """A harmless step, because nothing is proved about a system in which no action happens."""
+    s.stock[0] = 1
+
+
 def late_write(s: Desk) -> None:
     require(s.first.due() and not s.text)
     s.text, s.bad = "done", s.second.due()
@@ -140,7 +145,7 @@ SYSTEMS = {
     "an untimed timer runs": (desk(while_it_runs, start=TIMERS, timing="untimed"), Verdict.REFUTED),
     "all members of an Enum": (desk(without_quota), Verdict.REFUTED),
     "a member that is no id": (desk(with_quota), Verdict.PROVED),
-    "a plain id is held": (desk(replace, start=Desk(text="a")), Verdict.PROVED),
+    "a plain id is held": (desk(replace, restock, start=Desk(text="a")), Verdict.PROVED),
     "a record as text": (desk(prints), Verdict.REFUTED),
     "the order of two Serials": (desk(write, look), Verdict.REFUTED),
     "fresh is a change": (desk(stamp), Verdict.REFUTED),
@@ -184,7 +189,7 @@ def test_require_change_compares_at_the_end(check: Any, action: Any, monkeypatch
     """For the engines and the kernel, a field that got its old value before `require_change` may change after it."""
     monkeypatch.setattr("clusterproof.checker.check.complete.needs_kernel", lambda *_: True)
 
-    assert check(desk(action)).verdict is (Verdict.PROVED if action is changes_another else Verdict.REFUTED)
+    assert check(desk(action, restock)).verdict is (Verdict.PROVED if action is changes_another else Verdict.REFUTED)
 
 
 def adds_note(s: Desk) -> None:

@@ -108,22 +108,20 @@ def test_a_fault_without_budget_keeps_a_system_from_settling(check):
 
 
 @pytest.mark.slow
-def test_a_property_without_claims_is_not_checked(check):
-    """A property without claims is not checked; selected by name it is undetermined, and alone it is not a success."""
-    alone = check(shop(says_nothing))
-    among = check(shop(says_nothing, done_is_done))
-    (named,) = check(shop(says_nothing, done_is_done), properties=["says-nothing"]).properties
-
-    assert (alone.properties[0].verdict, alone.exit_code()) == (None, 2)
-    assert (among.properties[0].reason, among.exit_code()) == ("made no claim", 0)
-    assert (named.verdict, named.reason) == (UNDETERMINED, "vacuous: made no claim")
+def test_a_property_without_claims_is_undetermined(check):
+    """It does not matter whether it is named, or whether another property is proved."""
+    for names in (None, ["says-nothing"]):
+        result = check(shop(says_nothing, done_is_done), properties=names)
+        assert (result.properties[0].verdict, result.exit_code()) == (UNDETERMINED, 3)
+        assert result.properties[0].reason.startswith("vacuous: made no claim")
 
 
 def test_a_premise_that_is_never_true_proves_nothing(check):
-    """A leads_to whose `given` never holds is not checked."""
+    """A leads_to whose `given` never holds is undetermined."""
     (result,) = check(shop(the_lost_are_done, crashes=0)).properties
 
-    assert (result.verdict, result.reason) == (None, "`given` was never true")
+    assert result.verdict is UNDETERMINED
+    assert result.reason.startswith("vacuous: `given` was never true")
 
 
 @pytest.mark.slow

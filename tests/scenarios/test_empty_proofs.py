@@ -146,7 +146,7 @@ def handshake(*, begins):
 
     @disk.fault
     def shout(s: Store) -> None:
-        s.sent = frozenset({Note(sender=0, to=1)})
+        s.sent = frozenset({(Note(sender=0, to=1), 1)})
 
     return System(Store(), components=[disk], properties=[is_in_order], budgets={shout: 1})
 

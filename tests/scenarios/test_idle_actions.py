@@ -92,6 +92,7 @@ class Door:
 
     is_open: bool = False
     has_key: bool = False
+    has_knocked: bool = False
 
 
 @always
@@ -101,13 +102,17 @@ def stays_closed(s: Door) -> Claims:
 
 
 def test_pytest_warns_of_an_action_of_a_specification():
-    """The property holds only because nothing happens."""
+    """The property holds only because the guest can do nothing but knock."""
     guest = Component("guest")
 
     @guest.action
     def enter(s: Door) -> None:
         require(s.has_key)
         s.is_open = True
+
+    @guest.action
+    def knock(s: Door) -> None:
+        s.has_knocked = True
 
     with pytest.warns(SpecWarning, match="guest.enter never happened"):
         check(System(Door(), components=[guest], properties=[stays_closed]))

@@ -218,9 +218,9 @@ def only_at_nine(s: Count) -> Claims:
 
 
 def test_a_goal_without_a_claim_is_not_reached() -> None:
-    """It is UNDETERMINED, whereas an invariant without a claim gets a warning."""
+    """It is UNDETERMINED, like an invariant without a claim."""
     assert checked(reachable(only_at_nine)).verdict is Verdict.UNDETERMINED
-    assert checked(always(only_at_nine)).warnings == ("only-at-nine was not checked: made no claim",)
+    assert checked(always(only_at_nine)).verdict is Verdict.UNDETERMINED
 
 
 def test_an_empty_domain_is_reported() -> None:

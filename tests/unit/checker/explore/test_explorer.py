@@ -424,8 +424,8 @@ def test_actions_and_marks_are_counted():
 
 
 @pytest.mark.parametrize("in_python", [False, True])
-def test_a_given_that_was_never_true_gets_a_warning(in_python, monkeypatch):
-    """A `given` that is true only in the middle of a walk counts, and neither verdict becomes stricter."""
+def test_a_given_that_is_never_true_is_a_gap(in_python, monkeypatch):
+    """A `given` that is true only in the middle of a walk counts."""
     if in_python:
         monkeypatch.setattr(ScopeContexts, "walks_of", lambda contexts, scope: PythonWalks(contexts.of(scope)))
     counter = Component("counter", fair=weak)
@@ -448,4 +448,4 @@ def test_a_given_that_was_never_true_gets_a_warning(in_python, monkeypatch):
     result = explore_system(system, **SHORT)
 
     assert set(verdicts(result).values()) == {Verdict.UNDETERMINED}
-    assert [each.partition(":")[0] for each in result.warnings] == ["passes-nine was not tested"]
+    assert [each.name for each in result.properties if each.is_gap] == ["passes-nine"]
