@@ -23,6 +23,8 @@ from clusterproof.runtime.single_steps import has_to_wait
 
 MAX_STATES, MAX_CLUSTER_STATES = 50_000, 2_000
 """A fault that runs in none of so many states counts as one that never happens. That only withholds a proof."""
+MAX_RUNS = 500_000
+"""The same for the runs of actions, of which a wide `choose` needs many in each state."""
 
 
 def with_harmless_faults(result: CheckResult, compiled: Compiled) -> CheckResult:
@@ -62,7 +64,7 @@ def _tried(compiled: Compiled, faults: Collection[Instance]) -> tuple[set[str], 
                 if written & of_processes:
                     restarting.add(str(fault.action))
         faults = [each for each in faults if str(each.action) not in (restarting if of_processes else writing)]
-        if not faults:
+        if not faults or memo.runs > MAX_RUNS:
             break
     return writing, restarting
 

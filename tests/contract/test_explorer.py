@@ -80,7 +80,7 @@ def lengths(result: PropertyResult) -> dict[str, tuple[int, int]]:
 def test_what_the_reference_refutes_is_refuted_as_shortly(name: str) -> None:
     """The explorer finds every trace of the reference engine, with as few steps and faults, and proves nothing.
 
-    A property that the reference engine does not check is not checked by the explorer either, or is undetermined.
+    A property that the reference engine cannot test is not checked by the explorer, or is undetermined.
     """
     whole = check_system(SYSTEMS[name]())
     sample = explore_system(SYSTEMS[name](), seed=1, examples=20, steps=30)
@@ -88,7 +88,7 @@ def test_what_the_reference_refutes_is_refuted_as_shortly(name: str) -> None:
     for found, known in zip(sample.properties, whole.properties, strict=True):
         if known.traces:
             assert (found.name, found.verdict, lengths(found)) == (known.name, known.verdict, lengths(known))
-        elif known.verdict is None:
+        elif known.verdict is None or known.vacuous:
             assert (found.name, found.verdict) in {(known.name, None), (known.name, Verdict.UNDETERMINED)}
         else:
             assert (found.name, found.verdict) == (known.name, Verdict.UNDETERMINED)

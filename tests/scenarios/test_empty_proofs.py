@@ -1,12 +1,14 @@
 """A check that has not tested a fault or a `given` does not pass, at any door."""
 
 from functools import partial
+from unittest.mock import Mock
 
 import pytest
 from support.harness.commands import run_command
 from support.kubernetes.builder import workload
 
 from clusterproof import (
+    Bounds,
     Claims,
     Component,
     SpecError,
@@ -387,3 +389,45 @@ def test_the_default_faults_of_a_cluster_excuse_no_given():
     system = system_from(manifests=workload("web", replicas=1), faults={"crash-container": 1}, properties=properties)
     with pytest.raises(PropertyFailed, match="allow_vacuous"):
         check(system)
+
+
+@state
+class Failing(Cluster):
+    """A cluster with a fault of the user."""
+
+    has_failed: bool = False
+
+
+def hidden_flaw(pods=1):
+    """Return a fault that needs more than some pods, and an invariant that it breaks."""
+    cloud = Component("cloud")
+
+    @cloud.fault
+    def fail(c: Failing) -> None:
+        require(len(c.pods) > pods)
+        c.has_failed = True
+
+    @always
+    def is_intact(c: Failing) -> Claims:
+        yield claim(not c.has_failed, "nothing has failed")
+
+    return {"components": [cloud], "properties": [is_intact]}
+
+
+@pytest.mark.slow
+def test_a_cluster_takes_the_counterexample_of_the_small_check(monkeypatch):
+    """The runs miss the fault, and the table gets the refuted cell."""
+    for name in ("_walk", "_play_mixes"):
+        monkeypatch.setattr(f"clusterproof.checker.k8s.recovery.scenarios.exploring.WrittenSearch.{name}", Mock())
+    system = system_from(manifests=workload("web", replicas=1), events=["rollout"], **hidden_flaw())
+    with pytest.raises(PropertyFailed, match="nothing has failed"):
+        explore(system, seed=0, **FEW_RUNS)
+
+
+@pytest.mark.slow
+def test_a_fault_of_a_test_must_be_known_to_happen(monkeypatch):
+    """No run strikes it, and the cluster is too large for the small check."""
+    monkeypatch.setattr("clusterproof.checker.answering.exploring.SMALL", Bounds(states=3))
+    system = system_from(manifests=workload("web", replicas=1), events=["rollout"], **hidden_flaw(pods=9))
+    with pytest.raises(PropertyFailed, match="The fault fail never changed the state in these runs"):
+        explore(system, seed=0, **FEW_RUNS)
