@@ -15,3 +15,9 @@ def without_audit(monkeypatch: pytest.MonkeyPatch) -> None:
 @pytest.fixture(autouse=True)
 def _with_pure_functions(pure_functions: None) -> None:
     """The functions of all systems in this folder are pure."""
+
+
+@pytest.fixture(autouse=True)
+def _may_stand_still(monkeypatch: pytest.MonkeyPatch) -> None:
+    """Keep the proofs of a drawn system in which no action happens, so that they are compared with the oracle, too."""
+    monkeypatch.setattr("clusterproof.checker.check.empty_proofs._stands_still", lambda *_: False)

@@ -110,7 +110,7 @@ def test_promises_of_an_abstract_system(engine, some, promised, wanted):
     with cutting_early():
         steps, promise = check_system(system, engine=engine).properties
 
-    assert steps.verdict in (Verdict.PROVED, None)
+    assert steps.verdict is Verdict.PROVED or steps.vacuous
     assert promise.verdict is (Verdict.REFUTED if broken else Verdict.PROVED)
 
 
