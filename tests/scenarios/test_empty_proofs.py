@@ -230,7 +230,7 @@ def dice(*, needed: int = 6, ages: int = 1, may_ring: bool = True):
 @pytest.mark.slow
 @pytest.mark.parametrize("seed", range(3))
 def test_rare_is_not_impossible(seed):
-    """What the runs miss gives a warning, also if it is named. Only what no run can meet fails."""
+    """What the runs miss gives a warning, also if it is named, and only what no run can meet fails."""
     rare = explore_system(dice(), properties=["is-calmed"], seed=seed, **FEW_RUNS)
     assert rare.exit_code("refuted") == 0
     assert [each.split()[:3] for each in rare.warnings] == [["is-calmed", "was", "not"], ["The", "fault", "cheat"]]
