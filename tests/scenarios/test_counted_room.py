@@ -26,7 +26,9 @@ from support.kubernetes.full_nodes import asking, cell_of, checked, nodes
 from clusterproof.checker.cli import main
 from clusterproof.checker.k8s.recovery.room import whole_cluster
 from clusterproof.checker.k8s.recovery.searches import large_searches
+from clusterproof.checker.request.errors import UsageError
 from clusterproof.models.kubernetes.manifests.limits import MAX_NODES
+from clusterproof.testing import system_from
 
 pytestmark = [pytest.mark.slow, pytest.mark.usefixtures("in_empty_folder")]
 
@@ -152,13 +154,16 @@ def test_explore_finds_a_shortage(most: int, monkeypatch: pytest.MonkeyPatch) ->
 
 
 def test_a_wrong_placement_says_what_to_write(capsys: pytest.CaptureFixture[str]) -> None:
-    """Users meet the setting in pinned tests, and with events it would let one placement pass for all."""
+    """Users meet the setting in pinned tests, and in a check it would let one placement pass for all."""
     Path("app.yaml").write_text(as_text(asking("web"), *nodes(2)))
 
-    assert main(["check", "-f", "app.yaml", "--event=upgrade", "--set=placement=dump"]) == 2
-    assert "only a trace names one; leave it out" in capsys.readouterr().err
-    assert main(["check", "-f", "app.yaml", "--fault=crash-container=1", "--set=placement=web"]) == 2
-    assert "'web' names no node; write dump, usual, or a workload with its nodes" in capsys.readouterr().err
+    for disruption in ("--event=upgrade", "--fault=crash-container=1"):
+        assert main(["check", "-f", "app.yaml", disruption, "--set=placement=dump"]) == 2
+        assert "only a trace names one; leave it out" in capsys.readouterr().err
+    with pytest.raises(UsageError, match="'web' names no node; write dump, usual, or a workload with its nodes"):
+        system_from(
+            manifests="app.yaml", group=["Deployment/web"], faults={"crash-container": 1}, settings={"placement": "web"}
+        )
 
 
 def test_a_group_alone_keeps_the_sizes_of_the_nodes() -> None:

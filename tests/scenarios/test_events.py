@@ -298,9 +298,9 @@ def pytest_output(*words: str) -> str:
         ("--event rolout", "rollout"),
         ("--event bad-release", "only a drill has bad-release"),
         ("--event rollout --fault crash-zone=1", "write --event zone-lost"),
-        ("--event all --set workers=1..3", "events take no range"),
+        ("--event all --set workers=1..3", "ranges work only with clusterproof explore"),
+        ("--fault crash-node=1 --set workers=1..3", "ranges work only with clusterproof explore"),
         ("--event all --workload wep", "Deployment/web"),
-        ("--workload web --fault=crash-container=1", "add --event all"),
     ],
 )
 def test_wrong_options_are_refused(options, message):
