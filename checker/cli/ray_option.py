@@ -65,7 +65,7 @@ def machines_at(address: str | None, say: Callable[[str], None]) -> Iterator[Mac
         if cluster.done:
             say(f"--ray {address}: {counted(cluster.done, 'task')} ran on the cluster")
         elif not said and not cluster.interrupted:
-            say(f"--ray {address}: this machine did the check, because it has no independent searches")
+            say(f"--ray {address}: this machine did the check, because there was nothing to send")
     except ConnectError as error:
         advice = "name a running cluster with the same Python, Ray and clusterproof as here"
         raise UsageError(f"--ray {address}: {error}; {advice}") from None

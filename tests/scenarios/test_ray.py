@@ -123,19 +123,23 @@ def test_a_drill(nodes, groups):
     assert there == ended(start(nodes, *words, what="drill"))[0]
 
 
-def test_stop_at_first(nodes, groups):
-    """After the first refutation, the same searches count as on one machine."""
-    words = [*groups, ONE_SEARCH, "--stop-at-first"]
+def test_stop_at_first(nodes):
+    """After a search has found the first refutation, the same searches count as on one machine."""
+    words = ["-f", "k8s.yaml", "--fault=crash-container=2", "--stop-at-first"]  # no simulation finds the outage
+    Path("k8s.yaml").write_text("---\n".join([*(workload(f"w{n}", replicas=2) for n in (1, 2, 3)), service("w1")]))
 
-    assert ended(start(nodes, *words, "--ray=auto"))[0] == ended(start(nodes, *words))[0]
+    there, said = ended(start(nodes, *words, "--ray=auto"))
+
+    assert (there["exit_code"], "ran on the cluster" in said) == (1, True), said
+    assert there == ended(start(nodes, *words))[0]
 
 
-def test_nothing_to_send(nodes):
-    """A check that needs only one search says that it ran here."""
-    result, said = ended(start(nodes, "hello-server", "--fault=crash-container=0", "--ray=auto"))
+def test_nothing_to_send(nodes, groups):
+    """A check that a simulation ends before any search says that it ran here."""
+    result, said = ended(start(nodes, *groups, ONE_SEARCH, "--stop-at-first", "--ray=auto"))
 
-    assert result["exit_code"] == 0
-    assert "this machine did the check" in said
+    assert result["exit_code"] == 1
+    assert "this machine did the check, because there was nothing to send" in said
 
 
 def test_ctrl_c(nodes, groups):
