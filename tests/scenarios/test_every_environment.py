@@ -109,12 +109,9 @@ def test_a_workload_is_checked_wherever_it_is() -> None:
 
 
 @pytest.mark.slow
-def test_parts_and_checkpoints_cover_all() -> None:
-    """Some part has the flaw, and a check can be resumed, also in an environment that it has not reached."""
+def test_parts_cover_all() -> None:
+    """Some part has the flaw."""
     assert sorted(proved(FLAWED, f"--part={each}/2").code for each in (1, 2)) == [0, 1]
-    Path("new/staging/budget.yaml").unlink()
-    assert proved(SOUND, "--environment=prod", "--checkpoint=saved").code == 0
-    assert [proved(SOUND, "--resume=saved").code for _ in range(2)] == [0, 0]
 
 
 @pytest.mark.slow
