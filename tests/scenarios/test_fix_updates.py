@@ -73,7 +73,8 @@ def test_a_change_that_hangs_is_no_fix(monkeypatch: pytest.MonkeyPatch) -> None:
 
 def test_untried_patches_do_not_contradict_each_other() -> None:
     """Of two numbers of replicas that the counterexamples of one flaw ask for, each output has only the higher."""
-    asked = "explore --property=service-available --fault=crash-node --examples=20 --seed=0 --try-fixes=off"
+    faults = "--fault=crash-node --fault=crash-container"
+    asked = f"explore --property=service-available {faults} --examples=20 --seed=0 --try-fixes=off"
 
     ran = run_on(f"{asked} --html=page.html --json=out.json", workload(replicas=1), service())
 

@@ -11,18 +11,24 @@ from xml.etree import ElementTree as ET
 
 import pytest
 from support.harness.effort import only_if_full
-from support.kubernetes.check_files import CHECK_FILE, CONVERGES, break_it, lay_out
+from support.kubernetes.check_files import CHECK_FILE, DEPLOYMENT, break_it, lay_out
 
 pytestmark = pytest.mark.slow
 
 pytest_plugins = ["pytester"]
 
+ON_TWO_WORKERS = CHECK_FILE + "scope: {workers: 2, node_cpu: 4, node_memory: 8Gi}\n"
+SPECIFICATION = "target: philosophers\n"
+WEB = "web.clusterproof.yaml::after-crash-container[Deployment/web]"
+
 
 @pytest.fixture(autouse=True)
 def _in_a_project(pytester: pytest.Pytester, monkeypatch: pytest.MonkeyPatch) -> None:
-    """Run in a directory with a folder of manifests and a check file, where every warning is an error."""
+    """Run in a directory with two workloads and a check file, where every warning is an error."""
     monkeypatch.delenv("PYTEST_ADDOPTS", raising=False)
     lay_out(pytester.path)
+    (pytester.path / "k8s" / "cart.yaml").write_text(DEPLOYMENT.replace("web", "cart"))
+    (pytester.path / "web.clusterproof.yaml").write_text(ON_TWO_WORKERS)
     pytester.makeini("[pytest]\naddopts = --strict-markers --strict-config -p no:randomly\nfilterwarnings = error\n")
 
 
@@ -38,19 +44,27 @@ def run(pytester: pytest.Pytester, *words: str) -> pytest.RunResult:
     return pytest.RunResult(code, screen.getvalue().splitlines(), [], duration=0)
 
 
-def test_an_item_per_property_and_object(pytester: pytest.Pytester) -> None:
-    """Each property is one test for each object, in the order of the file."""
+def test_an_item_per_workload(pytester: pytest.Pytester) -> None:
+    """Each workload of a cluster is one test, which is named after the faults."""
     done = run_apart(pytester, "-v")
 
-    done.assert_outcomes(passed=4)
+    done.assert_outcomes(passed=2)
     done.stdout.fnmatch_lines(
         [
-            "web.clusterproof.yaml::replicas-converge[[]Deployment/web] PASSED*",
-            "web.clusterproof.yaml::node-capacity[[]Node/kind-control-plane] PASSED*",
-            "web.clusterproof.yaml::node-capacity[[]Node/kind-worker] PASSED*",
-            "web.clusterproof.yaml::node-capacity[[]Node/kind-worker2] PASSED*",
+            "web.clusterproof.yaml::after-crash-container[[]Deployment/cart] PASSED*",
+            "web.clusterproof.yaml::after-crash-container[[]Deployment/web] PASSED*",
         ]
     )
+
+
+def test_an_item_per_property_and_object(pytester: pytest.Pytester) -> None:
+    """Each property of a specification is one test for each object, in their declared order."""
+    (pytester.path / "web.clusterproof.yaml").write_text(SPECIFICATION)
+    done = run(pytester, "-v")
+
+    done.assert_outcomes(passed=9)
+    of_each = [f"{name}[[]doing/{n}]" for name in ("neighbours-never-eat-together", "the-hungry-eat") for n in range(4)]
+    done.stdout.fnmatch_lines([f"web.clusterproof.yaml::{name} PASSED*" for name in ("no-deadlock", *of_each)])
 
 
 def test_a_mark_can_skip_an_item(pytester: pytest.Pytester) -> None:
@@ -60,31 +74,34 @@ def test_a_mark_can_skip_an_item(pytester: pytest.Pytester) -> None:
 
     done = run_apart(pytester, "-rs")
 
-    done.assert_outcomes(passed=3, skipped=1)
+    done.assert_outcomes(passed=1, skipped=1)
     done.stdout.fnmatch_lines(["SKIPPED*web.clusterproof.yaml*too slow"])
 
 
-def test_what_is_out_of_scope_is_skipped(pytester: pytest.Pytester) -> None:
-    """A property outside of the scope is skipped with the reason, unless the check file selects it by name."""
+def test_what_is_out_of_scope_fails_only_if_it_is_named(pytester: pytest.Pytester) -> None:
+    """A property outside of the scope fails no test, unless the check file selects it by name."""
     crash = "faults: {crash-container: 1}\n"
     (pytester.path / "web.clusterproof.yaml").write_text("manifests: k8s\n" + crash)
-    skipped = run(pytester, "-rs", "-k", "drain-is-not-blocked")
+    unnamed = run(pytester)
     (pytester.path / "web.clusterproof.yaml").write_text("manifests: k8s\nproperties: drain-is-not-blocked\n" + crash)
     asked = run(pytester)
 
-    skipped.assert_outcomes(skipped=3, deselected=skipped.parseoutcomes()["deselected"])
-    skipped.stdout.fnmatch_lines(["SKIPPED*not checked: needs drain"])
-    asked.assert_outcomes(failed=3)
-    asked.stdout.fnmatch_lines(["drain-is-not-blocked [[]Node/kind-worker]: UNDETERMINED: vacuous: needs drain"])
+    unnamed.assert_outcomes(passed=2)
+    asked.assert_outcomes(failed=2)
+    asked.stdout.fnmatch_lines(["drain-is-not-blocked [[]Node/worker-1]: UNDETERMINED: vacuous: needs drain"])
 
 
 def test_a_named_property_without_object_fails(pytester: pytest.Pytester) -> None:
     """It is skipped if the file allows missing answers."""
-    text = "manifests: k8s\nproperties: [jobs-finish, node-capacity]\n"
+    text = "manifests: k8s\nfaults: {crash-container: 1}\nproperties: [jobs-finish]\n"
     (pytester.path / "web.clusterproof.yaml").write_text(text)
-    run(pytester, "-k", "jobs-finish").assert_outcomes(failed=1)
+    refused = run(pytester)
     (pytester.path / "web.clusterproof.yaml").write_text(text + "undetermined: allow\n")
-    run(pytester, "-k", "jobs-finish").assert_outcomes(skipped=1)
+    allowed = run(pytester)
+
+    refused.assert_outcomes(failed=2)
+    refused.stdout.fnmatch_lines(["jobs-finish: UNDETERMINED: vacuous: the manifests have no object that it is about"])
+    allowed.assert_outcomes(skipped=2)
 
 
 def test_a_broken_manifest_turns_the_right_item_red(pytester: pytest.Pytester) -> None:
@@ -92,16 +109,16 @@ def test_a_broken_manifest_turns_the_right_item_red(pytester: pytest.Pytester) -
     break_it(pytester.path)
     done = run(pytester)
 
-    done.assert_outcomes(passed=3, failed=1)
+    done.assert_outcomes(passed=1, failed=1)
     done.stdout.fnmatch_lines(
         [
             "REFUTED replicas-converge [[]Deployment/web]*",
             "*expected  Exactly the desired pods are running and ready.*",
-            "*  Pod web-c cannot be scheduled:*",
-            "*kind-worker: node(s) didn't match pod anti-affinity rules*",
-            "*kind-worker2: node(s) didn't match pod anti-affinity rules*",
+            "*  Pod web-? cannot be scheduled:*",
+            "*worker-1: node(s) didn't match pod anti-affinity rules*",
+            "*worker-2: node(s) didn't match pod anti-affinity rules*",
             "*spec.template.spec.affinity.podAntiAffinity*",
-            f"FAILED {CONVERGES.replace('[', '[[]')}*",
+            f"FAILED {WEB.replace('[', '[[]')}*",
         ]
     )
     done.stdout.no_fnmatch_line("*Traceback*")
@@ -111,8 +128,8 @@ def test_an_accepted_finding_is_an_expected_failure(pytester: pytest.Pytester) -
     """A refuted property that the check file accepts is an expected failure, and the summary has its reason."""
     break_it(pytester.path)
     accepted = "accept: [replicas-converge because two workers are enough]\n"
-    (pytester.path / "web.clusterproof.yaml").write_text(CHECK_FILE + accepted)
-    done = run(pytester, "-rx", CONVERGES)
+    (pytester.path / "web.clusterproof.yaml").write_text(ON_TWO_WORKERS + accepted)
+    done = run(pytester, "-rx", WEB)
 
     done.assert_outcomes(xfailed=1)
     done.stdout.fnmatch_lines(["XFAIL *accepted: two workers are enough*"])
@@ -131,12 +148,24 @@ def test_the_replay_line_can_be_pasted(pytester: pytest.Pytester) -> None:
     assert (pytester.path / "traces" / "web.clusterproof.yaml").is_dir()
 
 
-@pytest.mark.parametrize("words", [(CONVERGES,), ("-k", "replicas-converge")])
+@pytest.mark.parametrize("words", [("web.clusterproof.yaml::no-deadlock",), ("-k", "no-deadlock")])
 def test_selected_properties_are_checked_alone(pytester: pytest.Pytester, words: tuple[str, ...]) -> None:
-    """If a node id or -k selects a test, only its property is checked."""
+    """If a node id or -k selects a test of a specification, only its property is checked."""
+    (pytester.path / "web.clusterproof.yaml").write_text(SPECIFICATION)
     done = run(pytester, "-q", *words)
 
-    done.assert_outcomes(passed=1, deselected=3 if words[0] == "-k" else 0)
+    done.assert_outcomes(passed=1, deselected=8 if words[0] == "-k" else 0)
+
+
+@pytest.mark.parametrize("words", [(WEB,), ("-k", "Deployment/web")])
+def test_selected_workloads_are_checked_alone(pytester: pytest.Pytester, words: tuple[str, ...]) -> None:
+    """If a node id or -k selects a test, only its workload is checked."""
+    (pytester.path / "k8s" / "cart.yaml").write_text(
+        DEPLOYMENT.replace("web", "cart").replace("replicas: 2", "replicas: 3")
+    )
+    done = run(pytester, "-q", *words)
+
+    done.assert_outcomes(passed=1, deselected=1 if words[0] == "-k" else 0)
 
 
 @pytest.mark.parametrize(
@@ -172,11 +201,11 @@ def test_undetermined_fails_unless_the_file_allows_it(pytester: pytest.Pytester)
     """A check that stops at a bound fails with reason and command, unless the file allows this; then the summary names
     it.
     """
-    small = CHECK_FILE.replace("seconds: 60", "states: 5")
+    small = ON_TWO_WORKERS.replace("seconds: 60", "states: 5")
     (pytester.path / "web.clusterproof.yaml").write_text(small)
-    refused = run(pytester, CONVERGES)
+    refused = run(pytester, WEB)
     (pytester.path / "web.clusterproof.yaml").write_text(f"{small}undetermined: allow\n")
-    allowed = run(pytester, CONVERGES)
+    allowed = run(pytester, WEB)
 
     refused.assert_outcomes(failed=1)
     refused.stdout.fnmatch_lines(["*UNDETERMINED: *bound of 5 states*", "*clusterproof check web.clusterproof.yaml*"])
@@ -192,14 +221,14 @@ def test_xdist(pytester: pytest.Pytester, dist: str) -> None:
     break_it(pytester.path)
     done = run_apart(pytester, "-n", "2", "--dist", dist, "-v")
 
-    done.assert_outcomes(passed=3, failed=1)
+    done.assert_outcomes(passed=1, failed=1)
     if dist == "loadfile":
         assert len({line.split("]")[0] for line in done.outlines if line.startswith("[gw")}) == 1
 
 
 def test_items_of_a_file_are_a_group(pytester: pytest.Pytester) -> None:
     """Tests have the mark with which --dist loadgroup keeps the tests of a file in one process."""
-    run(pytester, "-q", "--collect-only", "-m", "xdist_group").stdout.fnmatch_lines(["4 tests collected*"])
+    run(pytester, "-q", "--collect-only", "-m", "xdist_group").stdout.fnmatch_lines(["2 tests collected*"])
 
 
 def test_junit(pytester: pytest.Pytester) -> None:
@@ -207,12 +236,12 @@ def test_junit(pytester: pytest.Pytester) -> None:
     break_it(pytester.path)
     run(pytester, "--junitxml=junit.xml")
     cases = {case.attrib["name"]: case for case in ET.parse(pytester.path / "junit.xml").iter("testcase")}
-    case = cases["replicas-converge[Deployment/web]"]
+    case = cases["after-crash-container[Deployment/web]"]
     values = {each.attrib["name"]: each.attrib["value"] for each in case.iter("property")}
 
-    assert "  Pod web-c cannot be scheduled" in (case.find("failure").text or "")
-    assert (values["verdict"], int(values["states"]) > 100) == ("REFUTED", True)
-    assert cases["node-capacity[Node/kind-worker]"].find("failure") is None
+    assert "  Pod web-b cannot be scheduled" in (case.find("failure").text or "")
+    assert (values["verdict"], int(values["states"]) > 10) == ("REFUTED", True)
+    assert cases["after-crash-container[Deployment/cart]"].find("failure") is None
 
 
 def test_the_plugin_can_be_left_out(pytester: pytest.Pytester) -> None:

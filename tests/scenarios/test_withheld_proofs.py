@@ -62,13 +62,11 @@ def test_every_output_proves_a_healthy_workload(monkeypatch: pytest.MonkeyPatch)
 
 @pytest.mark.slow
 def test_only_the_workload_with_a_new_error_loses_its_proof() -> None:
-    """The proof returns when the user accepts the error, and without events, any proof may be about that workload."""
+    """The proof returns when the user accepts the error, and the undisturbed cluster loses its proof, too."""
     assert "Deployment/web see error Deployment/cart PROVED" in run_on(CRASH, INVALID, workload("cart")).screen
     assert "Deployment/web PROVED" in run_on(f"{CRASH} --accept=invalid-field", INVALID).screen
-    assert ["PROVED" in run_on("prove --fault=crash-container=0", e).out for e in (INVALID, workload())] == [
-        False,
-        True,
-    ]
+    undisturbed = "prove --fault=crash-container=0 --fault=stop-control-plane=0"
+    assert ["PROVED" in run_on(undisturbed, each).out for each in (INVALID, workload())] == [False, True]
 
 
 @pytest.mark.slow

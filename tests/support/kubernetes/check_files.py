@@ -35,8 +35,6 @@ bounds:
   seconds: 60
 """
 
-CONVERGES = "web.clusterproof.yaml::replicas-converge[Deployment/web]"
-
 
 def lay_out(directory: Path) -> None:
     """Write the manifests and the check file into a directory."""

@@ -13,8 +13,9 @@ from support.systems.deep_bugs import lock
 from support.systems.small import all_is_done, count, divide, numbers, retry, shop, small, two_claims
 
 from clusterproof import Bounds
-from clusterproof.checker.explore import explore_system, focus, scopes, workers
-from clusterproof.checker.explore.focus import LONGEST_ROUND, planned_rounds
+from clusterproof.checker.explore import explore_system, rounds, scopes, workers
+from clusterproof.checker.explore.profiles import Profile
+from clusterproof.checker.explore.rounds import LONGEST_ROUND, Rounds
 from clusterproof.checker.explore.workers import Workers
 from clusterproof.checker.results.result import CheckResult
 
@@ -89,7 +90,7 @@ def test_reports_do_not_pile_up(monkeypatch):
         time.sleep(0.3 if len(leads) == 1 else 0)
         queue(self, number, report)
 
-    monkeypatch.setattr(focus, "LONGEST_ROUND", 4)
+    monkeypatch.setattr(rounds, "LONGEST_ROUND", 4)
     expected = timeless(explore_system(shop(all_is_done, jobs=3), **options))
     monkeypatch.setattr(workers, "MAX_UNSENT", 40)
     monkeypatch.setattr(workers, "EVERY_SECONDS", 0.002)
@@ -123,7 +124,7 @@ def test_rounds_grow_up_to_a_limit():
     """The rounds have all examples between them, and each has twice as many as the one before."""
 
     def round_sizes(examples: int) -> list[int]:
-        return [each.size for each in planned_rounds(examples, (), None)]
+        return Rounds(contexts=None, profile=Profile(examples=examples), seed=0, shows=False).planned
 
     assert round_sizes(30) == [4, 8, 16, 2]
     assert (sum(round_sizes(5000)), max(round_sizes(5000))) == (5000, LONGEST_ROUND)
