@@ -60,8 +60,7 @@ def system_from(
         events: `"all"`, or some such as `["rollout"]`, from which `check` and `explore` demand recovery. Default: all,
             unless you name faults, actions or components. Beside other `properties`, also name "recovery".
         faults: the budget of each fault: `{"crash-node": 1}`, or `{"crash-node": {"budget": 1, "heals": False}}`.
-            Your own components also meet `crash-container` and `stop-control-plane` once each, unless you name events
-            or give these faults 0.
+            Without events, own components also meet `crash-container` and `stop-control-plane`, unless these get 0.
         actions: the things that the user may do: `[{"scale": "deployment/web", "replicas": [2, 3]}]`.
         settings: further settings, such as `workers`, `zones` and `timing`: the `scope` of a check file.
         properties: built-in ones by name, and your own. One without `@about` is checked on the whole cluster.

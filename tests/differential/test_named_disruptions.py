@@ -77,7 +77,7 @@ def with_verdict(result, verdict):
 
 
 def test_the_plan_has_the_verdicts_of_the_reference_engine():
-    """Both give one verdict and refute the same properties. Only a plan knows that no image is ever pulled."""
+    """Both give one verdict and refute the same properties, but only a plan knows that no image is ever pulled."""
     seen = Counter()
 
     @for_drawn(200, clusters(), phases=[Phase.generate], suppress_health_check=list(HealthCheck))

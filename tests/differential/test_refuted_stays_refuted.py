@@ -211,7 +211,7 @@ def test_each_flaw_is_refuted(flaw: str) -> None:
 
 @pytest.mark.parametrize(("flaw", "change"), all_if_full(LAWFUL, always=ONCE_BROKEN))
 def test_a_flaw_fails_after_one_change(flaw: str, change: str) -> None:
-    """It may lose its answer. But a usage error would mean that the change has broken the input."""
+    """It may lose its answer, but a usage error would mean that the change has broken the input."""
     assert exit_code(flaw, change) in (1, 3)
 
 

@@ -176,7 +176,16 @@ def test_no_search_reads_what_the_key_leaves_out(checkout: Checkout) -> None:
     model = ("components", "state", "decisions", "recovery", "setup/initial")
     folders = [*(f"models/kubernetes/{each}" for each in model), "properties", "checker/k8s/recovery"]
     files = (file for each in (*folders, "checker/k8s/simulator") for file in (checkout.root / each).rglob("*.py"))
-    planning = ("group_keys", "planning", "left_out", "guarded_groups", "selection", "counting", "records")
+    planning = (
+        "group_keys",
+        "planning",
+        "left_out",
+        "guarded_groups",
+        "selection",
+        "counting",
+        "records",
+        "stuck_jobs",
+    )
     found = {
         f"{file.stem}.{each.attr}"
         for file in files

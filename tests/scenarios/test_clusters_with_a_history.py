@@ -36,7 +36,7 @@ def test_the_pods_of_a_paused_deployment_have_their_own_rules():
     nodes = [worker("n1", 1000, pool="old"), worker("n2", 1000), worker("n3", 1000)]
     edited = stored(sized("web", 100, 2, paused=True, pod=in_pool("old")))
 
-    assert run_on(LOST, *nodes, PAUSED, *pods_of(PAUSED, "n1", "n1", **in_pool("old"))).cell()["shown"] == "may wait"
+    assert run_on(LOST, *nodes, PAUSED, *pods_of(PAUSED, "n1", "n1", **in_pool("old"))).cell()["shown"] == "REFUTED"
     assert run_on(LOST, *nodes, edited, *pods_of(PAUSED, "n1", "n2")).cell()["shown"] == "PROVED"
 
 

@@ -8,7 +8,8 @@ from pathlib import Path
 import pytest
 from support.harness.commands import run_command, run_on
 from support.kubernetes import builder
-from support.kubernetes.builder import apart, bare_pod, node, requests, service, workload
+from support.kubernetes.builder import apart, bare_pod, budget, node, requests, service, spread, workload
+from support.kubernetes.tight_clusters import pods_of
 
 from clusterproof import Component, always, claim, require, weak
 from clusterproof.checker.explore.exploration import Exploration
@@ -257,6 +258,38 @@ def test_the_nodes_of_a_dump_are_used_at_any_size(count):
     assert run_on("prove --fault crash-node=1 --property replicas-converge", *objects).code == 1
     with pytest.raises(PropertyFailed, match="REFUTED replicas-converge"):
         check(system_from(manifests=objects, faults={"crash-node": 1}, properties=["replicas-converge"]))
+
+
+@pytest.mark.parametrize(("needed", "expected"), [(1, {"drain-is-not-blocked"}), (0, set())])
+def test_a_drain_begins_where_the_dump_shows_the_pods(needed, expected):
+    """No deployment would put a pod on the node that was cordoned for the drain."""
+    nodes = [node(f"node-{n}", size=SIZE, unschedulable=n == 0) for n in range(3)]
+    web = workload(replicas=1)
+
+    ran = run_on("prove --drain node-0", web, budget(minAvailable=needed), nodes=[*nodes, *pods_of(web, "node-0")])
+
+    assert (ran.code, refuted(ran)) == (bool(expected), expected)
+
+
+@pytest.mark.parametrize("words", ["--fault crash-node=1", "--event worker-lost --property service-available"])
+@pytest.mark.parametrize(("homes", "code"), [(("node-10", "node-10"), 1), (("node-9", "node-10"), 0)])
+def test_a_service_is_proved_from_the_placement_of_the_dump(words, homes, code):
+    """A spread holds only when a pod is bound, and the group keeps the nodes of its pods among many equal ones."""
+    nodes = [node(f"node-{n}", size=SIZE) for n in range(11)]
+    web = workload(replicas=2, pod=spread())
+
+    assert run_on(f"prove {words}", web, service(), nodes=[*nodes, *pods_of(web, *homes)]).code == code
+
+
+@pytest.mark.parametrize("words", ["--event drain", "--set upgrades=1"])
+def test_all_groups_share_the_uncordon(words):
+    """A pod that needs its node again is no plain proof while another workload may block the drain."""
+    tied = workload("tied", replicas=1, pod={"nodeSelector": {"kubernetes.io/hostname": "node-0"}})
+    nodes = [node(f"node-{n}", size=SIZE) for n in range(3)]
+
+    ran = run_on(f"prove {words} --workload tied", tied, workload(replicas=1), budget(minAvailable=1), nodes=nodes)
+
+    assert ran.cell("tied")["shown"] == "PROVED, but"
 
 
 # ---------------------------------------------------------------- nothing to check

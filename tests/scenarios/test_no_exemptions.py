@@ -142,7 +142,7 @@ def test_the_files_of_apply_are_judged_beside_what_is_there() -> None:
 
 @pytest.mark.parametrize(("port", "image", "code"), [(8080, "web:2", 1), (8080, "web:1", 0), (80, "web:2", 0)])
 def test_an_old_mistake_counts_if_its_workload_rolls_out(port: int, image: str, code: int) -> None:
-    """The new pods would wait for ever. Another change of the object starts none."""
+    """The new pods would wait for ever, while another change of the object starts none."""
     Path("old.yaml").write_text(as_text(web(pod=waits_for("api", port)), *API))
     new = with_metadata(web({"image": image}, pod=waits_for("api", port)), labels={"chart": "two"})
 
@@ -175,7 +175,7 @@ def test_a_maximum_beyond_the_nodes_passes() -> None:
 
 @pytest.mark.parametrize(("tolerations", "code"), [([], 1), ([{"key": "gpu", "operator": "Exists"}], 0)])
 def test_only_a_pool_that_the_pod_can_use_excuses_the_maximum(tolerations: list[Object], code: int) -> None:
-    """The rollout needs a third node. That of the pool is too small, but Karpenter may add a larger one."""
+    """The rollout needs a third node, and Karpenter may add one that is larger than the pool's own."""
     pod = {**apart(), "tolerations": tolerations}
     nodes = *TWO_NODES, worker("gpu", KARPENTER, cpu="50m", taints=TAINTS)
     objects = web(SMALL, replicas=1, strategy=SURGE, pod=pod), autoscaler(1, 2)

@@ -1,7 +1,7 @@
-"""Lets a check without events also begin where a dump shows the pods.
+"""Lets a search also begin where a dump shows the pods.
 
 The scheduler's filters apply only when a pod is bound. After a drain, a cordon or a new taint, pods may therefore run
-where no first deployment would put them. A check of events plays that placement in its scenarios.
+where no first deployment would put them. Only the plain recovery from one event leaves that placement to its scenarios.
 
 Nothing is proved about pods that do not fit there with the size of new pods, or that a taint evicts. The same holds for
 a Deployment with surplus pods, if it has a required spread or affinity, or a pod on a closed node.
@@ -18,6 +18,9 @@ from clusterproof.checker.k8s.cluster.placement import Placement
 from clusterproof.checker.k8s.cluster.whole import WholeCluster
 from clusterproof.checker.k8s.simulator.given_placement import NodesOfPods, given_placement
 from clusterproof.checker.k8s.simulator.placements import KeepGoing, distinct
+from clusterproof.checker.request.question import asks_only_for_recovery
+from clusterproof.checker.request.request import Request
+from clusterproof.models.kubernetes.check_scope import Scope
 from clusterproof.models.kubernetes.decisions.scheduler import node_rules, passes_node_filters
 from clusterproof.models.kubernetes.decisions.scheduling.pod_topology_spread import hard_constraints
 from clusterproof.models.kubernetes.setup.initial.deployed import Searches, StableStates
@@ -28,8 +31,12 @@ from clusterproof.properties.nodes import node_capacity
 from clusterproof.runtime.compiled import Compiled
 
 
-def with_dumped_start(searches: Searches, whole: WholeCluster) -> Searches:
-    """Searches that also find the placement of the dump, if there is one."""
+def with_dumped_start(searches: Searches, whole: WholeCluster, request: Request, scope: Scope) -> Searches:
+    """Searches that also find the placement of the dump, if there is one and a request needs it."""
+    # An event strikes any worker, also one that takes the pods later. A command strikes only the node that it names.
+    has_command = any(each.action != "rollout" for each in request.actions)
+    if asks_only_for_recovery(request) and not has_command and scope.nodes_away() <= 1:
+        return searches
     # The model cannot show the pods of these workloads as they are, so their proofs are withheld anyway.
     broken = {name for each in whole.comparison.contradictions if not each.only_drains for name in each.workloads}
     shown = Placement(has_dump=True).nodes(whole.dumped)

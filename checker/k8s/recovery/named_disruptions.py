@@ -7,9 +7,9 @@ from collections.abc import Iterator
 import attrs
 
 from clusterproof.checker.k8s.cluster.facts.dependencies.checks import LOSE_ALL_PODS
-from clusterproof.checker.k8s.cluster.scope.cluster_scope import loses_a_zone
-from clusterproof.checker.k8s.recovery.questions import LOSS, REBOOT
-from clusterproof.checker.request.request import CRASH, OUTAGE, RECOVERY, Request
+from clusterproof.checker.k8s.cluster.scope.cluster_scope import loses_a_zone, upgrades_of
+from clusterproof.checker.k8s.recovery.questions import DRAIN, LOSS, REBOOT
+from clusterproof.checker.request.request import CRASH, OUTAGE, RECOVERY, UPGRADES, Request
 from clusterproof.models.kubernetes.check_scope import EFFECTS
 from clusterproof.models.kubernetes.decisions.service_ports import Target
 from clusterproof.models.kubernetes.explain.limits import LAWS
@@ -41,6 +41,9 @@ def _with_start(request: Request) -> Request:
     """A named fault that starts an event gets the arguments of that event. All others happen beside it."""
     named = request.named_disruptions
     assert named is not None
+    if drains := upgrades_of(request):  # only this event's arguments know that all groups share the uncordon
+        settings = {**request.settings, UPGRADES: str(drains - 1)}
+        return attrs.evolve(request, settings=settings, named_disruptions=attrs.evolve(named, start=DRAIN))
     start = next((name for name in STARTS if name in named.names), "")
     if not start:
         return request

@@ -10,14 +10,8 @@ from collections.abc import Collection
 
 from clusterproof.checker.k8s.cluster.whole import WholeCluster
 from clusterproof.checker.k8s.recovery.plan import WorkloadGroup
-from clusterproof.checker.k8s.recovery.questions import (
-    JOB_KINDS,
-    asks_for_convergence,
-)
-from clusterproof.checker.request.request import (
-    CRASH,
-    Request,
-)
+from clusterproof.checker.k8s.recovery.questions import JOB_KINDS, asks_for_convergence
+from clusterproof.checker.request.request import CRASH, Request
 from clusterproof.limits import Effect
 from clusterproof.models.kubernetes.api.pods import PodSpec
 from clusterproof.models.kubernetes.api.refs import Ref
