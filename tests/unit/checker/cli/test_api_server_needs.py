@@ -12,7 +12,7 @@ from clusterproof.checker.request.request import Request
 from clusterproof.properties.control_plane_loss import SURVIVE
 
 ASKS = "curl", "-fk", "https://kubernetes.default.svc/livez"
-NO_CRASH = "--fault=crash-container=0"
+OUTAGE, CRASH = "--fault=stop-control-plane=1", "--fault=crash-container=1"
 
 
 @pytest.fixture
@@ -74,13 +74,13 @@ def test_a_startup_probe_kills_only_after_a_crash(check):
     """A container that has started is not asked again."""
     text = app("web", probe("startup", *ASKS))
 
-    assert (check(text, NO_CRASH).code, check(text).code) == (0, 1)
+    assert (check(text, OUTAGE).code, check(text, OUTAGE, CRASH).code) == (0, 1)
 
 
 @pytest.mark.slow
 def test_a_node_that_is_cut_off_lacks_the_api_server(check):
     """Its probes fail, although the control plane runs."""
-    options = NO_CRASH, "--fault=stop-control-plane=0", "--fault=partition-node=1", "--workers=1"
+    options = "--fault=partition-node=1", "--workers=1"
     ran = check(app("web", probe("readiness", *ASKS)), *options, "-v", name="service-available")
 
     assert "fail_probes" in ran.out
@@ -93,7 +93,8 @@ def test_reductions_change_no_verdict(check, kind):
     text = as_text(app("web", probe(kind, *ASKS)), app("db"))
 
     def verdicts(*options):
-        found = json.loads(check(text, "--property=replicas-converge", "--workers=1", "--json=-", *options).out)
+        words = OUTAGE, CRASH, "--property=replicas-converge", "--workers=1", "--json=-"
+        found = json.loads(check(text, *words, *options).out)
         return {(each["name"], each["object"]): each["verdict"] for each in found["properties"]}
 
     reduced = verdicts()
@@ -104,7 +105,7 @@ def test_reductions_change_no_verdict(check, kind):
 @pytest.mark.slow
 def test_pods_on_the_stopped_node_are_named(check):
     """They are excused, and the first screen says so."""
-    ran = check(app(pod={"tolerations": [{"operator": "Exists"}]}), NO_CRASH)
+    ran = check(app(pod={"tolerations": [{"operator": "Exists"}]}), OUTAGE, "--set=control_plane=kind")
 
     assert ran.code == 0
     assert {"web", "control-plane"} <= set(ran.screen.partition("Assumed:")[2].split())
@@ -116,7 +117,7 @@ def test_a_leader_election_says_what_to_declare(check):
     elects, declaration = {"args": ["--leader-elect"]}, "kubernetes: requests"
     declared = app("web", elects, needs=declaration)
 
-    assert declaration not in check(app("web", elects), NO_CRASH).screen
-    assert declaration in check(app("web", elects), NO_CRASH, "-v").screen
-    assert check(declared, NO_CRASH).code == 1
+    assert declaration not in check(app("web", elects), OUTAGE).screen
+    assert declaration in check(app("web", elects), OUTAGE, "-v").screen
+    assert check(declared, OUTAGE).code == 1
     assert "--leader-elect" not in drill_cells("control-plane-away", declared, options="-v").out
