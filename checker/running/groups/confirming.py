@@ -28,14 +28,11 @@ from clusterproof.deadlines import Overdue
 from clusterproof.errors import ImpureError, UserCodeError
 from clusterproof.runtime.compiled import Compiled
 from clusterproof.system import Representatives, System
-from clusterproof.wording import listed
 
 ATTEMPTS = 3
 """The number of placements of the other pods that are tried for a counterexample."""
 
 SECONDS_AFTER_CTRL_C = 1.0
-
-MAX_NAMES = 3
 
 NOT_CONFIRMED = "its workload alone has a counterexample, which was not confirmed beside the others"
 
@@ -46,12 +43,8 @@ Placement = Mapping[str, str]
 
 
 def with_confirmation(result: CheckResult, subject: Subject, until: float) -> CheckResult:
-    """The result of the groups, after their counterexamples were tried on the whole cluster.
-
-    In a crowded cluster, only confirmed ones count. Elsewhere no group can hinder another, so the rest gets a warning.
-    """
-    traces = sorted(result.traces, key=lambda trace: trace.outnumbered_pods > 0)
-    confirmed = _confirmed_traces(subject.system, traces, until)
+    """The result of the groups of a crowded cluster, with only the counterexamples that the whole cluster repeats."""
+    confirmed = _confirmed_traces(subject.system, result.traces, until)
 
     def with_confirmed(one: PropertyResult) -> PropertyResult:
         kept = tuple(trace for trace in one.traces if id(trace) in confirmed)
@@ -59,12 +52,7 @@ def with_confirmation(result: CheckResult, subject: Subject, until: float) -> Ch
             return attrs.evolve(one, verdict=Verdict.UNDETERMINED, reason=NOT_CONFIRMED, traces=())
         return attrs.evolve(one, traces=kept)
 
-    if subject.is_crowded:
-        return attrs.evolve(result, properties=tuple(map(with_confirmed, result.properties)))
-    if names := dict.fromkeys(trace.object_name for trace in traces if id(trace) not in confirmed):
-        warning = f"some counterexamples ran only without the other workloads: {listed(names, MAX_NAMES)}"
-        return attrs.evolve(result, warnings=(*result.warnings, warning))
-    return result
+    return attrs.evolve(result, properties=tuple(map(with_confirmed, result.properties)))
 
 
 def repeated_trace(context: WalkContext, start: str, trace: Trace) -> Counterexample | None:
