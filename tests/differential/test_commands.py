@@ -54,6 +54,8 @@ from support.kubernetes.builder import (
 from support.kubernetes.drills import drill_cells
 from support.kubernetes.texts import load_document_texts
 
+from clusterproof.checker.answering.resolving import resolve
+from clusterproof.checker.check.complete import check_system
 from clusterproof.checker.k8s.cluster.facts.argo_rollouts import ROLLOUTS
 from clusterproof.checker.k8s.cluster.facts.dependencies.discovery import find_dependencies
 from clusterproof.checker.k8s.cluster.facts.finding import facts_in
@@ -130,28 +132,45 @@ EXAMPLES: dict[FactKind, tuple[str, Objects, Answer]] = {
 """For each kind, an event for which it matters, manifests, and the answer of `check`."""
 
 
-def run(command: str, objects: Objects, keys: Object) -> Ran:
-    """Run a command on a check file with these further keys."""
+def write_check_file(objects: Objects, keys: Object) -> None:
+    """Write check.yaml with these further keys, and the files that it names."""
     Path("app.yaml").write_text(as_text(*objects))
     Path("nodes.yaml").write_text(as_text(*NODES))
     Path("check.yaml").write_text(json.dumps({"manifests": ["app.yaml"], "nodes": "nodes.yaml", **keys}))
+
+
+def run(command: str, objects: Objects, keys: Object) -> Ran:
+    """Run a command on a check file with these further keys."""
+    write_check_file(objects, keys)
     name, *options = command.split()
     ran = run_command(name, "check.yaml", *options, "--cores=1", "--json=out.json")
     assert ran.code in (0, 1, 3)
     return ran
 
 
-def searched(command: str, objects: Objects, event: str) -> Answer:
-    """Return the answer of `check` or `explore`."""
+def keys_for(objects: Objects, event: str) -> Object:
+    """Return the keys of a check file that ask the question for an event."""
     faults = {"stop-control-plane": 0, "crash-container": int(event == CRASH), "crash-node": int(event == LOSS)}
     actions = {ROLLOUT: [{"rollout": f"{objects[0]['kind'].lower()}/web"}], DRAIN: [{"drain": "n1"}]}
     ends = {ROLLOUT: ["replicas-converge"], DRAIN: ["drain-is-not-blocked"]}
-    keys = {
+    return {
         "faults": faults,
         "actions": actions.get(event, []),
         "properties": ["service-available", *ends.get(event, [])],
     }
-    data = run(f"{command} --try-fixes=off", objects, keys).data
+
+
+def fails_in_usual_placements(objects: Objects, event: str) -> bool:
+    """Return whether `web` fails where the scheduler's scores put it. No command takes that setting."""
+    settings = {"placement": "usual", "start": "sampled"}
+    write_check_file(objects, {**keys_for(objects, event), "scope": settings})
+    result = check_system(resolve(Request(target="check.yaml")).system)
+    return any(not each.object_name.endswith("/cart") for each in result.traces)
+
+
+def searched(command: str, objects: Objects, event: str) -> Answer:
+    """Return the answer of `check` or `explore`."""
+    data = run(f"{command} --try-fixes=off", objects, keys_for(objects, event)).data
     own = [each for each in data["properties"] if not each["object"].endswith("/cart")]
     verdicts = {each["verdict"] for each in own}
     if verdicts == {"PROVED"}:
@@ -235,7 +254,7 @@ def agreeing_answers(objects: Objects, event: str) -> dict[str, Answer]:
     }
     if answers["drill"] is Answer.YES and len({*placement}) < len(placement):
         # The drill follows the scheduler's scores, which keep replicas apart, unless a dump shows them together.
-        assert searched("check --set=placement=usual --set=start=sampled", objects, event) is Answer.NONE
+        assert not fails_in_usual_placements(objects, event)
         objects = with_pods(objects, placement)
         answers["drill"] = drilled(objects, event)
     if answers["drill"] is Answer.STUCK:

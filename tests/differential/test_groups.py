@@ -10,9 +10,12 @@ from support.harness.commands import Ran, run_command
 from support.harness.effort import only_if_full
 from support.kubernetes.group_manifests import AWAY_FROM, service, workload
 
+from clusterproof.checker.k8s.recovery import proving
 from clusterproof.checker.running.groups import separate_groups
 
 NO_FAULTS = ("--fault", "stop-control-plane=0", "--fault", "crash-container=0")
+BOTH_FAULTS = ("--fault=stop-control-plane=1", "--fault=crash-container=1")
+SMALL_NODES = ("--workers=2", "--set=node_cpu=4", "--set=node_memory=8Gi")
 TWO = (workload("web"), service("web"), workload("db"))
 BOTH = (workload("web"), service("both", "{tier: any}"), workload("db"))
 FULL_NODES = (workload("web", cpu="1100m"), service("web"), workload("db", cpu="1100m"))
@@ -20,7 +23,7 @@ ONE_CANNOT = (workload("web"), workload("db", replicas=2, spec=AWAY_FROM.format(
 DRAINED = """\
 target: ""
 manifests: k8s.yaml
-actions: [{drain: kind-worker}]
+actions: [{drain: worker-1}]
 """
 
 
@@ -41,14 +44,14 @@ def verdicts(data: dict[str, Any]) -> dict[tuple[str, str], Any]:
 @pytest.mark.parametrize(
     ("documents", "words"),
     [
-        *only_if_full(pytest.param(TWO, ["-f", "k8s.yaml", "--fault=crash-container=1"], id="as shipped")),
-        pytest.param(FULL_NODES, ["-f", "k8s.yaml", "--fault=crash-container=1"], id="full nodes"),
+        *only_if_full(pytest.param(TWO, ["-f", "k8s.yaml", *BOTH_FAULTS], id="as shipped")),
+        pytest.param(FULL_NODES, ["-f", "k8s.yaml", *BOTH_FAULTS], id="full nodes"),
         *only_if_full(
             pytest.param(TWO, ["-f", "k8s.yaml", *NO_FAULTS, "--fault", "crash-node=1"], id="a node crashes"),
             pytest.param(TWO, ["drained.yaml", *NO_FAULTS, "--timing", "untimed"], id="drained, untimed"),
         ),
         pytest.param(TWO, ["drained.yaml", *NO_FAULTS], id="drained"),
-        *only_if_full(pytest.param(BOTH, ["-f", "k8s.yaml", "--fault=crash-container=1"], id="a Service over both")),
+        *only_if_full(pytest.param(BOTH, ["-f", "k8s.yaml", *BOTH_FAULTS], id="a Service over both")),
         pytest.param(ONE_CANNOT, ["-f", "k8s.yaml", *NO_FAULTS, "--fault", "crash-node=1"], id="one refuted"),
     ],
 )
@@ -57,13 +60,13 @@ def test_apart_and_together(documents, words, tmp_path, monkeypatch):
     monkeypatch.chdir(tmp_path)
     Path("k8s.yaml").write_text("---\n".join(documents))
     Path("drained.yaml").write_text(DRAINED)
+    monkeypatch.setattr(proving, "played_alone", lambda *_: ())  # a simulated counterexample would spare the search
     # With symmetry, a pod without any claim could get the verdict of an interchangeable pod.
-    words = [*words, "--symmetry", "off", "-v", "--cores=1"]
+    words = [*words, *SMALL_NODES, "--symmetry", "off", "--cores=1"]
     apart = check(tmp_path, *words)
-    assert "independent groups" in apart.out
     together = check(tmp_path, *words, "--slicing", "off")
-    assert "groups" not in together.out
 
+    assert len(apart.data["explorations"]) > len(together.data["explorations"])
     assert apart.data["exhaustive"]
     assert together.data["exhaustive"]
     assert verdicts(apart.data) == verdicts(together.data)

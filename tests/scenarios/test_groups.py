@@ -38,16 +38,14 @@ def convergence(ran: Ran) -> Counter[str]:
 def test_more_placements_than_can_be_listed() -> None:
     """Twenty workloads, which have a million placements together, are proved separately."""
     write(*(document for n in range(20) for document in (workload(f"w{n}"), service(f"w{n}"))))
-    ran = run_command(*CHECK, "-f", "k8s.yaml", "--fault", "stop-control-plane=0", "--bound", "seconds=600", "-v")
-    text = ran.out
+    ran = run_command(*CHECK, "-f", "k8s.yaml", "--fault", "crash-container=1", "--bound", "seconds=600")
 
     verdicts = Counter((one["name"], one["verdict"]) for one in ran.data["properties"])
 
     assert (ran.code, ran.data["exhaustive"]) == (1, True)
     assert {name for name, verdict in verdicts if verdict != "PROVED"} == {"service-available"}  # each has one pod
     assert verdicts["replicas-converge", "PROVED"] == 20
-    assert "20 independent groups, checked separately" in text
-    assert "deployed: 20 initial states" in text
+    assert ran.data["states"] < 2_000
 
 
 def test_one_that_is_refuted(capsys: pytest.CaptureFixture[str]) -> None:
@@ -67,7 +65,7 @@ def test_one_that_is_refuted(capsys: pytest.CaptureFixture[str]) -> None:
 def test_a_built_in_cluster(capsys: pytest.CaptureFixture[str]) -> None:
     """The traces of the groups of a built-in cluster replay."""
     code = run_command(
-        *CHECK, "shop", "--fault", "stop-control-plane=0", "--property", "service-available", "--out", "traces"
+        *CHECK, "shop", "--fault", "crash-container=1", "--property", "service-available", "--out", "traces"
     ).code
 
     assert (code, [main(["replay", str(path)]) for path in Path("traces").glob("*.json")]) == (1, [0, 0])
@@ -98,10 +96,10 @@ def test_stopping_at_the_first() -> None:
 def test_a_refutation_shortens_only_its_own_group(monkeypatch: pytest.MonkeyPatch) -> None:
     """Without any time after a refutation, the next group is still proved."""
     monkeypatch.setattr(request, "MORE_SECONDS", 0.0)
-    write(CANNOT, workload("web"))
+    write(CANNOT, workload("web", replicas=4))  # the larger group is searched later
     data = run_command(*CHECK, "-f", "k8s.yaml", *QUIET, "--property", "replicas-converge", "--cores", "1").data
 
-    assert [(one["object"], one["verdict"]) for one in data["properties"]] == [
+    assert sorted((one["object"], one["verdict"]) for one in data["properties"]) == [
         ("Deployment/cannot", "REFUTED"),
         ("Deployment/web", "PROVED"),
     ]
@@ -131,9 +129,7 @@ def test_properties_by_name() -> None:
     assert (more.code, {one["verdict"] for one in more.data["properties"]}) == (3, {"UNDETERMINED"})
 
 
-@pytest.mark.parametrize(
-    ("action", "verdict"), [("cordon: kind-worker", "PROVED"), ("delete: pod/web-a", "UNDETERMINED")]
-)
+@pytest.mark.parametrize(("action", "verdict"), [("cordon: worker-1", "PROVED"), ("delete: pod/web-a", "UNDETERMINED")])
 def test_room_that_somebody_else_may_take(action: str, verdict: str) -> None:
     """Node capacity is not proved if a separately checked workload may need more room than its share.
 
@@ -142,7 +138,7 @@ def test_room_that_somebody_else_may_take(action: str, verdict: str) -> None:
     """
     write(workload("web", replicas=2, cpu="900m"), workload("db", cpu="900m"))
     Path("check.yaml").write_text(f"target: ''\nmanifests: k8s.yaml\nactions: [{{{action}}}]\n")
-    data = run_command(*CHECK, "check.yaml", *QUIET, "--property", "node-capacity").data
+    data = run_command(*CHECK, "check.yaml", *QUIET, "--set=node_cpu=4", "--property", "node-capacity").data
 
     assert {one["verdict"] for one in data["properties"]} == {verdict}
     if verdict == "UNDETERMINED":
@@ -168,11 +164,8 @@ def test_workloads_that_fit_only_one_by_one() -> None:
 def test_what_compares_all_objects_is_asked_of_all() -> None:
     """A property that compares an object with all others is not checked in separate groups."""
     write(workload("web"), workload("db"))
-    ran = run_command(
-        *CHECK, "-f", "k8s.yaml", *QUIET, "--property", "fresh-uids", "--property", "replicas-converge", "-v"
-    )
-    together = ran.out
-    ran = run_command(*CHECK, "-f", "k8s.yaml", *QUIET, "--property", "replicas-converge", "-v")
+    words = (*CHECK, "-f", "k8s.yaml", *QUIET, "--property", "replicas-converge", "-v")
+    together, apart = run_command(*words, "--property", "fresh-uids"), run_command(*words)
 
-    assert "groups" not in together
-    assert "2 independent groups" in ran.out
+    assert "are checked together, because the property fresh-uids can see all of them" in together.screen
+    assert ("checked together" in apart.screen, len(apart.data["explorations"])) == (False, 2)

@@ -68,7 +68,7 @@ def test_explore_warns_of_such_an_action(name):
 def test_pytest_warns_of_a_command_that_never_happens():
     """There is no earlier revision to return to."""
     system = system_from(
-        manifests=deployment(), actions=[{"rollout_undo": "deployment/web"}], properties="node-capacity"
+        manifests=deployment(), actions=[{"rollout_undo": "deployment/web"}], properties="replicas-converge"
     )
 
     with pytest.warns(SpecWarning, match="user.rollout_undo never happened"):
@@ -78,7 +78,7 @@ def test_pytest_warns_of_a_command_that_never_happens():
 def test_a_check_file_warns_of_it_too(tmp_path):
     """The warning comes once for the whole file."""
     (tmp_path / "web.yaml").write_text(deployment())
-    keys = "manifests: [web.yaml]\nactions: [{rollout_undo: deployment/web}]\nproperties: [node-capacity]"
+    keys = "manifests: [web.yaml]\nactions: [{rollout_undo: deployment/web}]\nproperties: [replicas-converge]"
     (tmp_path / "undo.clusterproof.yaml").write_text(keys)
 
     text = subprocess.check_output([sys.executable, "-m", "pytest"], cwd=tmp_path, text=True)

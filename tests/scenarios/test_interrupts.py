@@ -149,7 +149,8 @@ def test_a_crowded_cluster_keeps_its_finding(press, monkeypatch):
     nodes = (node(name, size={"cpu": "4", "memory": "8Gi", "pods": "110"}) for name in ("n1", "n2", "n3"))
     monkeypatch.setattr(confirming, "SECONDS_AFTER_CTRL_C", math.inf)
     press("running.groups.separate_groups.with_confirmation")
-    found = check("--fault crash-node=1 --property service-available --try-fixes off", *crowded, service("a"), *nodes)
+    words = "--fault crash-node=1 --property service-available --set room=shared --try-fixes off"
+    found = check(words, *crowded, service("a"), *nodes)
 
     assert (found.data["interrupted"], found.data["exit_code"]) == (True, 1)
 

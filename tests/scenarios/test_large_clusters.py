@@ -39,7 +39,7 @@ def test_an_outage_of_a_hundred_workers_is_checked_exhaustively(
     """A hundred equal workers are treated as interchangeable, so that few placements remain and the check is
     exhaustive.
     """
-    code = main(["check", *cluster, "--fault", "crash-container=0", "--property", "replicas-converge", "-v"])
+    code = main(["check", *cluster, "--fault", "stop-control-plane=1", "--property", "replicas-converge", "-v"])
     said = " ".join(capsys.readouterr().out.split())
 
     assert code == 0

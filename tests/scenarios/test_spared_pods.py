@@ -39,7 +39,8 @@ pytestmark = [pytest.mark.slow, pytest.mark.filterwarnings("ignore::clusterproof
 RECREATE = {"type": "Recreate"}
 DATABASE = [workload("db", kind="StatefulSet", replicas=1), service("db")]
 TWO_WORKERS, THREE_WORKERS = {"settings": {"workers": 2}}, {"settings": {"workers": 3}}
-TWO_ZONES = {"events": (), "faults": {"crash-zone": 1}, "nodes": "zones.yaml", "settings": {"recovery": "on"}}
+ONLY_A_ZONE = {"crash-zone": 1, "crash-container": 0, "stop-control-plane": 0}
+TWO_ZONES = {"events": (), "faults": ONLY_A_ZONE, "nodes": "zones.yaml", "settings": {"may_wait": "on"}}
 """The event `zone-lost` is only simulated beside own actions, so these ask for a search with its fault."""
 IN_A_ROLLOUT = {"events": "rollout", "faults": {"crash-node": 1}, **TWO_WORKERS}
 
