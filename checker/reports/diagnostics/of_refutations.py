@@ -106,9 +106,8 @@ def _title(finding: Finding, answers: Sequence[Answer], code: str) -> str:
     columns = shown_events(dict.fromkeys(each.after for each in answers if each.after))
     events = ["combined events" if each == COMBINED else each for each in columns]
     objects = some_of(dict.fromkeys(each.about for each in answers) if events else finding.objects)
-    if events:
-        is_disturbed = finding.traces[0].events and events != [UNDISTURBED]
-        objects += f", after {series(events, 'or')}" if is_disturbed else ", even without an event"
+    if events and events != [UNDISTURBED]:
+        objects += f", after {series(events, 'or')}" if finding.traces[0].events else ", even without an event"
     if events and all(_settings_of(each).get(AUTOSCALED) == "max" for each in finding.traces):
         objects += ", at the autoscaler's maximum"
     if code and events:
