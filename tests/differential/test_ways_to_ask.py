@@ -81,9 +81,6 @@ MENDED = {
     "missing-key": Flaw("container-crash", [web(reads_key("color")), CONF]),
 }
 
-EXCEPTIONS: dict[tuple[str, str], str] = {}
-"""The flaws that pass in one way, each with the reason why that is right."""
-
 
 def cases(inputs: dict[str, Flaw]) -> list[tuple[str, str]]:
     """Return each input in one way after the other, and in all ways if the run is full."""
@@ -92,8 +89,8 @@ def cases(inputs: dict[str, Flaw]) -> list[tuple[str, str]]:
 
 @pytest.mark.parametrize(("flaw", "way"), cases(FLAWS))
 def test_a_flaw_fails_in_every_way(flaw: str, way: str) -> None:
-    """No way to ask passes a flaw, unless it is a listed exception."""
-    assert WAYS[way](FLAWS[flaw]) is ((flaw, way) not in EXCEPTIONS)
+    """No way to ask passes a flaw, and the law has no exception."""
+    assert WAYS[way](FLAWS[flaw])
 
 
 @pytest.mark.parametrize(("flaw", "way"), cases(MENDED))
