@@ -222,20 +222,20 @@ def test_the_rule_holds_in_every_environment():
 
 
 @pytest.mark.parametrize(
-    ("own", "args"),
+    "own",
     [
-        ("environments: {a: {sources: [envs/prod]}, b: {sources: [envs/staging]}}", "prove -f ."),
-        ("{sources: [envs/prod], faults: {crash-node: 1}}", "prove -f . --event all"),
-        ("{sources: [envs/prod], properties: [replicas-converge]}", "prove -f ."),
-        ("{sources: [envs/prod], events: [zone-lost], faults: {crash-node: 1}}", "prove -f ."),
+        "environments: {a: {sources: [envs/prod]}, b: {sources: [envs/staging]}}",
+        "{sources: [envs/prod], faults: {crash-node: 1}}",
+        "{sources: [envs/prod], properties: [replicas-converge]}",
+        "{sources: [envs/prod], events: [zone-lost], faults: {crash-node: 1}}",
     ],
 )
-def test_an_existing_file_gets_one_step(own, args):
-    """It adds events only if the file names a question without any."""
+def test_an_existing_file_gets_one_step(own):
+    """The step asks the question of the file, whatever that names."""
     init({f"envs/{name}/web.yaml": workload("web", 2) for name in ("prod", "staging")} | {str(OWN): own})
     steps = yaml.safe_load(WORKFLOW.read_text())["jobs"]["clusterproof"]["steps"]
 
-    assert [each["with"]["args"] for each in steps[1:-1]] == [args]
+    assert [each["with"]["args"] for each in steps[1:-1]] == ["prove -f ."]
 
 
 @pytest.mark.parametrize(
