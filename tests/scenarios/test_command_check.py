@@ -15,7 +15,7 @@ from clusterproof.checker.cli import main
 
 pytestmark = pytest.mark.usefixtures("in_empty_folder")
 
-SMALL = ("--fault", "stop-control-plane=0", "--slicing", "off")
+SMALL = ("--fault", "crash-container=1", "--slicing", "off")
 NO_FAULTS = ("--fault", "stop-control-plane=0", "--fault", "crash-container=0", "--slicing", "off")
 
 CHECK = ("check", "--try-fixes=off", "--json=run.json")
@@ -40,15 +40,16 @@ def test_the_report_says_what_was_checked(capsys: pytest.CaptureFixture[str]) ->
 
     assert code == 0
     for expected in (
+        "PASSED: 1 workload, under crash-container.\n",
         "1 control-plane node and 2 workers",
         "Deployment/hello-server (3 replicas)",
         "crash-container once\n",
-        "not tried: stop-control-plane, crash-node",
-        "deployed: 4 initial states",
+        "the check begins when all pods run, from each placement",
         "PROVED          replicas-converge",
         "not checked     drain-is-not-blocked",
         "this scope, complete up to reductions",
-        "assumed       - the scheduler may choose any node",
+        "assumed       - The cluster is assumed to have nodes of unlimited size",
+        "- the scheduler may choose any node",
         "exit code 0: everything that was checked is PROVED",
     ):
         assert expected in text
@@ -56,16 +57,15 @@ def test_the_report_says_what_was_checked(capsys: pytest.CaptureFixture[str]) ->
 
 @pytest.mark.slow
 def test_the_mapped_worker_is_a_single_point_of_failure(tmp_path: Path, capsys: pytest.CaptureFixture[str]) -> None:
-    """Losing one worker refutes both claims of entry-point-reachable in one step each, and both traces replay."""
+    """Losing one worker refutes entry-point-reachable in one step, and the trace replays."""
     words = (*NO_FAULTS, "--fault", "crash-node=1", "--property", "entry-point-reachable", "--bound", "depth=1")
     ran = run_command(*EXAMPLE, *words, "--out", str(tmp_path))
 
     assert (ran.code, verdicts(ran.data, "entry-point-reachable")) == (1, {"REFUTED"})
-    traces = sorted(tmp_path.glob("entry*.json"))
-    assert len(traces) == 2
-    for path in traces:
-        assert main(["replay", str(path)]) == 0
-        assert "shortest: 1 step, 1 fault" in capsys.readouterr().out
+    assert "mapped only to multinode-nodeport-worker, which is down" in ran.screen
+    (trace,) = tmp_path.glob("entry*.json")
+    assert main(["replay", str(trace)]) == 0
+    assert " 1 step, 1 fault" in capsys.readouterr().out
 
 
 @pytest.mark.slow
@@ -129,7 +129,7 @@ def test_what_is_not_modelled_is_a_warning(
         "apiVersion: v1\nkind: Pod\nmetadata: {name: web}\nspec:\n  containers: [{name: a, image: b}]\n"
         f"---\napiVersion: {version}\nkind: {kind}\nmetadata: {{name: key}}\n"
     )
-    words = ["check", str(tmp_path), *NO_FAULTS, "--property", "node-capacity", "-v"]
+    words = ["check", str(tmp_path), *NO_FAULTS, "--property", "node-capacity", "--set=node_cpu=4", "-v"]
     plain = main(words)
     strict = main([*words, "--strict"])
 
@@ -188,9 +188,13 @@ spec:
 @pytest.mark.parametrize(
     ("size", "shown", "verdict"),
     [
-        ((), "16 cores and 32 GiB", "PROVED"),
-        (("--set", "node_cpu=4", "--set", "node_memory=8Gi"), "4 cores and 8 GiB", "REFUTED"),
-        (("--set", "node_cpu=6500m", "--set", "node_memory=16Gi"), "6.5 cores and 16 GiB", "PROVED"),
+        ((), "Assumed: spare nodes of any size", "PROVED"),
+        (("--set", "node_cpu=4", "--set", "node_memory=8Gi"), "2 workers of 4 cores and 8 GiB; faults", "REFUTED"),
+        (
+            ("--set", "node_cpu=6500m", "--set", "node_memory=16Gi"),
+            "2 workers of 6.5 cores and 16 GiB; faults",
+            "PROVED",
+        ),
     ],
 )
 def test_the_size_of_the_nodes_is_shown_and_may_be_set(
@@ -201,7 +205,7 @@ def test_the_size_of_the_nodes_is_shown_and_may_be_set(
     ran = run_command(*CHECK, "-f", str(tmp_path / "web.yaml"), *NO_FAULTS, "--property", "replicas-converge", *size)
 
     assert verdicts(ran.data, "replicas-converge") == {verdict}
-    assert f"2 workers of {shown}; faults" in ran.out
+    assert shown in ran.out
 
 
 def test_a_node_size_that_is_no_quantity_is_refused(capsys: pytest.CaptureFixture[str]) -> None:

@@ -49,7 +49,8 @@ def checked(tmp_path_factory: pytest.TempPathFactory) -> Path:
         for name, text in (("web.yaml", WEB), ("kind.yaml", KIND), ("outage.yaml", OUTAGE)):
             Path(name).write_text(text)
         assert run_command("check", *LOST, "--out", "lost", "--json", "lost.json").code == 1
-        assert run_command("check", *LOST, "--timing", "untimed", "--out", "untimed").code == 1
+        # From deployed pods, a simulation with a clock would find the flaw first.
+        assert run_command("check", *LOST, "--timing", "untimed", "--start", "apply", "--out", "untimed").code == 1
         assert run_command("check", "outage.yaml", "--stop-at-first", "--out", "outage").code == 1
     return directory
 

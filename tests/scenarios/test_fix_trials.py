@@ -18,7 +18,7 @@ from support.kubernetes.clusters import deployment, service
 from clusterproof.checker import work_clock
 from clusterproof.checker.answering import check_trials
 from clusterproof.checker.cli import main
-from clusterproof.checker.k8s.cluster import patching
+from clusterproof.checker.k8s.recovery import planning
 from clusterproof.checker.reports.conclusion.expected import ExpectedFindings
 from clusterproof.checker.results.result import CheckResult
 from clusterproof.checker.results.stop_reason import seconds_bound
@@ -28,7 +28,8 @@ pytestmark = pytest.mark.slow
 
 FILES = sorted(Path(__file__).with_name("fixes").glob("*.txt"))
 MANIFESTS, ADVICE = "\n== manifests\n", "\n== advice\n"
-COMMON = ("-f", "k8s.yaml", "--cores=1", "--fault", "stop-control-plane=0")
+COMMON = ("-f", "k8s.yaml", "--cores=1")
+CRASH = ("check", *COMMON, "--fault=crash-container=1")
 HEADINGS = ("error[", "-->", "fix", "no fix", "tried", "trial", "untried", "exit code")
 
 
@@ -40,7 +41,8 @@ def _one_pod(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> None:
 
 def advice_on(screen: str) -> str:
     """Return the errors of a first screen with their edits and their advice, and the exit code."""
-    rows = re.split(r"\n(?! {9}|[ \d]{5} [-+|] )", screen)
+    without_columns = re.sub(r"\n.*(?=\n  Deployment/)", "", screen)
+    rows = re.split(r"\n(?! {9}|[ \d]{5} [-+|] )", without_columns)
     return "".join(f"{row}\n" for row in rows if row.strip().startswith(HEADINGS))
 
 
@@ -67,9 +69,9 @@ def test_a_trial_that_fails_changes_no_verdict(error: type[BaseException], monke
     def fail(*_: object) -> None:
         raise error
 
-    monkeypatch.setattr(patching, "patched_inputs", fail)
+    monkeypatch.setattr(planning, "patched_inputs", fail)
 
-    assert main(["check", *COMMON, "--json=out.json"]) == 1
+    assert main([*CRASH, "--json=out.json"]) == 1
     assert '"effect": "not tried"' in json.dumps(json.loads(Path("out.json").read_text()))
 
 
@@ -88,14 +90,14 @@ def test_a_trial_after_a_search_that_ran_out_of_time(
 
     monkeypatch.setattr(work_clock, "time", SimpleNamespace(monotonic=lambda: now[0]))
     monkeypatch.setattr(fix_trials, "with_trials", after_a_late_search)
-    main(["check", *COMMON, "--json=out.json"])
+    main([*CRASH, "--json=out.json"])
 
     assert f'"effect": "{effect}"' in json.dumps(json.loads(Path("out.json").read_text()))
 
 
 def test_files_have_the_trial() -> None:
     """JUnit and stored traces say what the screen says."""
-    main(["check", *COMMON, "--junit=out.xml", "--out=traces"])
+    main([*CRASH, "--junit=out.xml", "--out=traces"])
 
     assert "With this change, service-available is PROVED" in Path("out.xml").read_text()
     assert any('"proved"' in each.read_text() for each in Path("traces").glob("*.json"))

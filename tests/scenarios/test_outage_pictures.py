@@ -111,7 +111,9 @@ def test_an_event_that_takes_no_pod_has_a_box(tmp_path: Path) -> None:
     """A stopped control plane leaves stale routes, for as long as its repair takes."""
     outage = counterexample(tmp_path, app(replicas=1), "stop-control-plane", {"rollout": "deployment/web"}).outage
     assert outage_title(outage) == "Service/web is down until it is repaired: rollout of web, then control-plane-away"
-    assert any("routes are not updated" in each.why for each in outage.moments)
+    whys = {each.text: each.why for each in outage.moments}
+    assert whys["requests do not reach web-b"] == "the routes are not up to date"
+    assert whys["the control plane stops"] == "before the endpoints are updated"
 
 
 @pytest.mark.slow

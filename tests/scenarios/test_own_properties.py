@@ -36,7 +36,7 @@ def few_pods(c: Cluster) -> Claims:
 def system_of(folder: Path, *documents: str, **options: Any) -> System[Any]:
     """Return the system for some manifests."""
     (folder / "k8s.yaml").write_text("---\n".join(documents))
-    return system_from(manifests=[folder / "k8s.yaml"], faults={"stop-control-plane": 0}, **options)
+    return system_from(manifests=[folder / "k8s.yaml"], faults={"crash-container": 1}, **options)
 
 
 def test_a_property_of_one_workload_is_proved_on_its_group(tmp_path):

@@ -124,17 +124,17 @@ def test_it_takes_the_nearest_check_file(request_for, monkeypatch, text, target,
         ("", "large_searches: search", ("all",), False),
         ("--environment a", "environments: {a: {large_searches: search}}", ("all",), False),
         ("--property replicas-converge --property drain_is_not_blocked", "", ("all",), True),
-        ("--fault crash-node", "", (), True),
-        ("--property service-available", "", (), True),
-        ("--property replicas-converge --property service-available", "", (), True),
-        ("--drain worker-1", "", (), True),
-        ("", "faults: {crash-node: 1}", (), True),
-        ("", "actions: [{drain: worker-1}]", (), True),
+        ("--fault crash-node", "", ("crash-node",), True),
+        ("--property service-available", "", ("all",), True),
+        ("--property replicas-converge --property service-available", "", ("all",), True),
+        ("--drain worker-1", "", ("upgrade",), True),
+        ("", "faults: {crash-node: 1}", ("crash-node",), True),
+        ("", "actions: [{drain: worker-1}]", ("upgrade",), True),
         ("philosophers", "", (), True),
     ],
 )
 def test_its_defaults_give_way_to_the_user(request_for, words, own, events, simulates):
-    """It asks for all events only of a cluster, and only if nothing names a question."""
+    """It asks for all events only of a cluster, and only if nothing names a disruption."""
     write(k8s__web=WEB, clusterproof=f"sources: [k8s]\n{own}")
 
     request = request_for(words)

@@ -113,11 +113,11 @@ def test_the_command_warns_of_a_named_property_without_object(tmp_path: Path, ca
 @pytest.mark.slow
 def test_a_short_search_warns_of_an_untried_fault() -> None:
     """Its first runs have only the rollout."""
-    rollout, faults = {"rollout": "deployment/web"}, {"stop-control-plane": 0}
+    rollout, faults = {"rollout": "deployment/web"}, {"crash-container": 1}
     system = system_from(manifests=WEB, actions=[rollout], faults=faults, properties=["replicas-converge"])
 
-    with pytest.warns(testing.SpecWarning, match="crash_container never .* try larger bounds"):
-        explore(system, bounds=Bounds(states=20), seed=1)
+    with pytest.warns(testing.SpecWarning, match="crash-container never .* or more runs"):
+        explore(system, bounds=Bounds(states=5), seed=1)
     explore(system, bounds=Bounds(states=1000), seed=1)
 
 

@@ -62,17 +62,17 @@ def test_workers_and_zones_need_no_file(spread):
 def test_spread_constraints_do_not_count_a_managed_control_plane(command, spread):
     """A managed control plane is not a topology domain, so three pods with a skew of 1 fit on two workers."""
     assert command("check", "-f", spread, "--workers", "2", *QUICK).code == 0
-    assert command("check", "-f", spread, *QUICK).code == 1
+    assert command("check", "-f", spread, "--workers", "2", "--set", "control_plane=kind", *QUICK).code == 1
 
 
 @pytest.mark.slow
 def test_workers_that_nobody_describes_have_the_wanted_labels(command, here, spread):
-    """Without a description of the nodes, the workers have the labels that pods ask for, and the report names them."""
+    """Without a description of the nodes, the workers have the labels that pods ask for, and the report says so."""
     (here / "web.yaml").write_text(SPREAD.replace("containers:", "nodeSelector: {pool: web}\n      containers:"))
     ran = command("check", "-f", spread, "--workers", "2", *QUICK)
 
     assert ran.code == 0
-    assert "pool=web" in ran.screen.partition("Assumed:")[2]
+    assert "the needed node labels" in ran.screen.partition("Assumed:")[2]
 
 
 APART = """\
@@ -85,7 +85,7 @@ APART = """\
 
 @pytest.mark.slow
 def test_enough_workers_for_pods_that_keep_apart(command, here):
-    """With -f there is a worker for each pod that keeps apart, and traces keep their number; a check file has two."""
+    """There is a worker for each pod that keeps apart, also with a check file, and traces keep their number."""
     text = SPREAD.partition("      topologySpreadConstraints")[0] + APART
     (here / "web.yaml").write_text(text)
     (here / "web.clusterproof.yaml").write_text("manifests: web.yaml\n")
@@ -94,7 +94,7 @@ def test_enough_workers_for_pods_that_keep_apart(command, here):
 
     assert command("check", "-f", "web.yaml", *QUICK).code == 0
     assert command("check", "-f", "web.yaml", "--workers", "2", *QUICK).code == 1
-    assert command("check", "web.clusterproof.yaml", *QUICK).code == 1
+    assert command("check", "web.clusterproof.yaml", *QUICK).code == 0
     assert command("check", "-f", "wrong.yaml", *QUICK, "--out", "traces").code == 1
     (trace,) = (here / "traces").glob("*.json")
     assert command("replay", str(trace)).code == 0
@@ -102,13 +102,13 @@ def test_enough_workers_for_pods_that_keep_apart(command, here):
 
 @pytest.mark.slow
 def test_pods_that_need_more_workers(command, here, spread):
-    """If more workers would help, and nobody has said how many there are, the next step is to say it."""
+    """If more workers would help, and nobody has said how many there are, the proof says how many it needs."""
     (here / "apart.yaml").write_text(SPREAD.partition("      topologySpreadConstraints")[0] + APART)
-    more = "assume 4 worker nodes"
+    more = "proved to recover on 4 worker nodes, and does not recover on 3"
 
-    assert f"{more}: clusterproof check apart.yaml --workers 4" in command("check", "-f", "apart.yaml", *LOST).out
-    assert more not in command("check", "-f", "apart.yaml", "--workers", "3", *LOST).out
-    assert more not in command("check", "-f", spread, *QUICK).out
+    assert more in command("check", "-f", "apart.yaml", *LOST).screen
+    assert command("check", "-f", "apart.yaml", "--workers", "3", *LOST).code == 1
+    assert more not in command("check", "-f", spread, *QUICK).screen
 
 
 @pytest.mark.slow
@@ -117,13 +117,14 @@ def test_a_python_target_that_needs_more_workers(command, here):
     (here / "apart.yaml").write_text(SPREAD.partition("      topologySpreadConstraints")[0] + APART)
     (here / "apart.py").write_text(
         "from clusterproof.testing import system_from\n"
-        'system = system_from(manifests=["apart.yaml"], properties=["replicas-converge"], faults={"crash-node": 1})\n'
+        'system = system_from(manifests=["apart.yaml"], properties=["replicas-converge"], faults={"crash-node": 1},'
+        ' settings={"workers": 3})\n'
     )
 
     ran = command("check", "apart.py:system")
 
     assert (ran.code, ran.err) == (1, "")
-    assert "assume 4 worker nodes" not in ran.out
+    assert "--workers" not in ran.out
 
 
 @pytest.mark.slow

@@ -37,7 +37,7 @@ def test_a_check_file_has_the_key(command, here, word, states):
 def test_independent_workloads_are_searched_together(command, here):
     """Two workloads that share nothing are one search."""
     (here / "two.yaml").write_text(f"{workload('a')}---{workload('b')}")
-    words = "-f", "two.yaml", "--fault", "stop-control-plane=0", "--property", "replicas-converge", "--json", "-"
+    words = "-f", "two.yaml", "--fault", "crash-container=1", "--property", "replicas-converge", "--json", "-"
     apart, together = (json.loads(command("check", *words, "--reductions", word).out) for word in ("on", "off"))
 
     assert (len(apart["explorations"]), len(together["explorations"])) == (2, 1)

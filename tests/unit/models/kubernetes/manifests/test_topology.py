@@ -214,7 +214,7 @@ def test_a_check_names_the_unmodelled_settings(tmp_path, capsys):
             "hello-server",
             f"--cluster={file}",
             "--property=replicas-converge",
-            "--fault=stop-control-plane=0",
+            "--fault=crash-container=1",
             "-v",
         ]
     )
