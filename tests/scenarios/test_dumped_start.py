@@ -1,4 +1,4 @@
-"""A check without events also begins where a dump shows the pods, although no first deployment would put them there."""
+"""A check beyond recovery also begins where a dump shows the pods, although no first deployment puts them there."""
 
 from pathlib import Path
 
@@ -61,7 +61,7 @@ def test_a_placement_that_the_model_cannot_hold_is_not_proved(second, code):
     """Two pods on a node that cannot hold two of the larger one get neither a proof nor a counterexample."""
     web = sized("web", 300, 2)
     pods = pod_of(web, "n1"), pod_of(web, second, 1, containers=[container("web", 600)])
-    words = f"check {LOST} --property=node-capacity"
+    words = f"check {LOST} --property=node-capacity --set=room=shared"  # on nodes of its own, web would have no limits
 
     assert run_on(words, *workers(1000, 1000, 1000), web, *pods, service()).code == code
 
@@ -90,3 +90,12 @@ def test_the_pods_that_stay_may_share_a_node(replicas, code):
     dump = [*workers(4000, 4000), *running("web", 100, "n1", "n1", "n2", pod=spread())]
 
     assert run_on(f"check {LOST}", sized("web", 100, replicas, pod=spread()), service(), nodes=dump).code == code
+
+
+@pytest.mark.parametrize("words", ["--fault=crash-node", "--event=worker-lost --property=service-available"])
+def test_surplus_pods_keep_no_service_up(words):
+    """A manifest with one replica is refuted although the dump still shows two, and the trace replays."""
+    dump = [*workers(4000, 4000, 4000), *running("web", 100, "n1", "n2", pod=apart())]
+
+    assert run_on(f"check {words} --out=traces", sized("web", 100, pod=apart()), service(), nodes=dump).code == 1
+    assert {run_command("replay", str(each)).code for each in Path("traces").glob("*.json")} == {0}
