@@ -11,6 +11,8 @@ import pytest
 from support.kubernetes.builder import workload
 
 from clusterproof import Bounds, Component, always, choose, claim, label, process, require, weak
+from clusterproof.checker.check import complete
+from clusterproof.checker.k8s.recovery import proving
 from clusterproof.checker.search.engines.learned.orbits.classes import IdClass
 from clusterproof.checker.search.engines.learned.orbits.hidden_names import Call, HiddenNames
 from clusterproof.checker.search.engines.learned.orbits.relevant_renamings import RelevantRenamings
@@ -193,8 +195,9 @@ SEARCHES = {
 
 
 @pytest.mark.parametrize("name", SEARCHES)
-def test_merging_changes_no_verdict(name):
+def test_merging_changes_no_verdict(name, monkeypatch):
     """The verdict is that of the search without symmetry, and only the ids that are told apart stay unmerged."""
+    monkeypatch.setattr(proving, "played_alone", lambda *_: ())  # a simulated counterexample would spare the search
     component, prop, verdict, told_apart = SEARCHES[name]
     system = cluster(prop, component)
     merged, plain = (check_system(system, engine="learned", symmetry=on, audit=False) for on in (True, False))
@@ -206,10 +209,13 @@ def test_merging_changes_no_verdict(name):
 
 
 def test_an_own_fault_costs_as_much_as_its_twin():
-    """With three replicas on three workers, the last search keeps as many states as that of crash-node."""
+    """With three replicas on three workers, the last search keeps as many states as that of crash-node.
+
+    Both are searched as one system, because the plan gives crash-node an engine that own faults cannot have.
+    """
     own = cluster("replicas-converge", fault(lose_worker), replicas=3, workers=3)
     twin = cluster("replicas-converge", replicas=3, workers=3, faults={"crash-node": 1})
-    found, expected = (check_system(each, audit=False).explorations[-1].states for each in (own, twin))
+    found, expected = (complete.check_system(each, audit=False).explorations[-1].states for each in (own, twin))
 
     assert found == expected
 

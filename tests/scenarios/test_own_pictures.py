@@ -24,6 +24,7 @@ from clusterproof import (
     testing,
     weak,
 )
+from clusterproof.checker.k8s.recovery import proving
 from clusterproof.checker.render.drawing.svg import svg_text
 from clusterproof.checker.render.itf import from_json, read_trace, to_json
 from clusterproof.checker.render.layouts import trace_layout
@@ -94,8 +95,14 @@ def test_one_flaw_of_two_replicas_has_one_trace() -> None:
     assert [each.status for each in last.pods if each.is_hit] == [PodStatus.STOPPED]
 
 
-def test_two_guilty_actions_are_two_flaws() -> None:
-    """They stay apart although they hit replicas of one workload."""
+@pytest.mark.parametrize("is_simulated", [True, False])
+def test_two_guilty_actions_are_two_flaws(is_simulated: bool, monkeypatch: pytest.MonkeyPatch) -> None:
+    """They stay apart although they hit replicas of one workload.
+
+    A simulated run is not shortened, so the trace of the later action also has the step of the earlier one.
+    """
+    if not is_simulated:
+        monkeypatch.setattr(proving, "played_alone", lambda *_: ())
 
     def first(c: Cluster) -> None:
         panic(c, PodId("web-a"))
@@ -104,7 +111,8 @@ def test_two_guilty_actions_are_two_flaws() -> None:
         panic(c, PodId("web-b"))
 
     traces = written(cluster(SURVIVE, first, second, faults={"stop-control-plane": 1}))
-    assert [each.breach.components for each in traces] == [("your first",), ("your second",)]
+    assert [each.breach.components[-1] for each in traces] == ["your first", "your second"]
+    assert is_simulated or [len(each.breach.components) for each in traces] == [1, 1]
 
 
 def test_two_workloads_are_two_flaws() -> None:

@@ -31,6 +31,7 @@ from clusterproof import (
     weak,
 )
 from clusterproof.checker.cli import main
+from clusterproof.checker.k8s.recovery import proving
 from clusterproof.checker.render.drawing.shapes import Label
 from clusterproof.checker.render.itf import read_trace
 from clusterproof.checker.render.layouts import trace_layout
@@ -318,6 +319,7 @@ def test_a_near_loop_needs_no_large_search(monkeypatch):
         return explored
 
     monkeypatch.setattr(engine, "explore", counted)
+    monkeypatch.setattr(proving, "played_alone", lambda *_: ())  # a simulated counterexample would spare the search
     system = cluster("replicas-converge", killer(), faults={**QUIET, "crash-container": 1})
     assert verdict(system, engine="learned") == "REFUTED"
     (is_merged, states), last = sizes

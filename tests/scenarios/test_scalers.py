@@ -82,7 +82,9 @@ def test_reductions_change_no_verdict_of_a_scaler(name):
     """The reference engine without reductions gives the same verdicts, and these are the expected ones."""
     documents, component, refuted = CASES[name]
     arguments = {"faults": QUIET, "settings": {"workers": 1, "node_cpu": 1}}
-    arguments["properties"] = ["replicas-converge", "node-capacity", "quotas-are-kept", has_two_pods]
+    arguments["properties"] = ["replicas-converge", "node-capacity", has_two_pods]
+    if name == "outgrows its quota":  # elsewhere it has nothing to check
+        arguments["properties"].append("quotas-are-kept")
 
     def verdicts(*, reductions, **options):
         system = system_from(manifests=documents, components=[component()], reductions=reductions, **arguments)

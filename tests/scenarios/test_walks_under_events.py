@@ -157,7 +157,9 @@ def test_a_time_limit_that_ends_the_walks_is_named():
 
 def test_a_test_warns_if_its_walks_were_cut(monkeypatch):
     """The walks get no time at all, so the speed of the machine does not matter."""
-    monkeypatch.setattr(exploring, "failing_walks", lambda *given: walking.failing_walks(*given[:-1], end=0))
+    monkeypatch.setattr(
+        exploring, "failing_walks", lambda *given, **named: walking.failing_walks(*given, **named | {"end": 0})
+    )
 
     with pytest.warns(SpecWarning, match="time limit ended the random walks"):
         explore(web(sweeper(do_nothing)), examples=4, bounds=NO_HURRY, database=None)
