@@ -58,7 +58,7 @@ def test_scores_keep_replicas_apart(spec: str) -> None:
     assert (ran.code, [one["verdict"] for one in ran.data["properties"]]) == (0, ["PROVED"])
     assert (ran.data["exhaustive"], ran.data["states"]) == (True, 289)
     assert "scheduler highest-score: a node with the highest score" in text
-    assert "nodes of 4 cores and 8 GiB without other pods" in text
+    assert "nodes of unlimited size without other pods" in text
     assert "the scheduler may choose any node on which a pod fits" not in text
 
 
@@ -67,7 +67,7 @@ def test_any_feasible_node_may_be_the_same() -> None:
     ran = check("any-feasible-node", APART)
 
     assert (ran.code, [one["verdict"] for one in ran.data["properties"]]) == (1, ["REFUTED"])
-    assert "the scheduler may choose any node on which a pod fits" in ran.out
+    assert "The scheduler prefers to spread these pods over several nodes, but the manifests do not" in ran.screen
 
 
 def test_replicas_that_prefer_company() -> None:

@@ -140,7 +140,7 @@ def test_a_change_of_a_chart_names_its_key(drill):
 def test_a_trace_of_a_chart_is_rendered_again(monkeypatch, capsys):
     """A counterexample of a rendered folder replays, and without helm it says what is missing."""
     write(chart("chart"))
-    assert main(["check", "-f", "chart", "--property", "service-available", "--out", "../out", "--cores", "1"]) == 1
+    assert main(["check", "-f", "chart", "--fault", "crash-container=1", "--out", "../out", "--cores", "1"]) == 1
     (trace,) = Path("../out").glob("*.json")
     assert main(["replay", str(trace)]) == 0
     monkeypatch.setenv("PATH", "")
