@@ -8,6 +8,8 @@ from __future__ import annotations
 
 from typing import Any
 
+import attrs
+
 from clusterproof import Claims, Property, StepInfo, always, claim, eventually_always, step
 from clusterproof.docstrings import show_docstrings
 from clusterproof.models.kubernetes.components import apiserver
@@ -29,11 +31,17 @@ def _wanted(c: Cluster, o: CustomObjectId) -> int:
     return wanted[c.custom_objects[o].version if len(wanted) > 1 else 0]
 
 
+def _may_be_silent(prop: Property[Cluster]) -> Property[Cluster]:
+    """It calls the user's code, but the user has not written it. A controller that polls, for example, never rests."""
+    return attrs.evolve(prop, allow_vacuous=True)
+
+
 def _is_converged(c: Cluster, o: CustomObjectId) -> bool:
     converged = c.scope.custom_objects[o].converged
     return converged is None or converged(c, o)
 
 
+@_may_be_silent
 @eventually_always
 @calls_user_code
 def eventually_stable_reconciliation(c: Cluster, o: CustomObjectId) -> Claims:
@@ -49,6 +57,7 @@ def eventually_stable_reconciliation(c: Cluster, o: CustomObjectId) -> Claims:
     yield claim(_is_converged(c, o), "the object is converged, as its controller defines it", o)
 
 
+@_may_be_silent
 @always
 @calls_user_code
 def one_converged_state(c: Cluster, o: CustomObjectId) -> Claims:
@@ -68,6 +77,7 @@ def one_converged_state(c: Cluster, o: CustomObjectId) -> Claims:
         yield claim(_is_converged(c, o), "the object is converged, as its controller defines it", o)
 
 
+@_may_be_silent
 @step
 @calls_user_code
 def no_write_at_a_fixpoint(before: Cluster, after: Cluster, by: StepInfo, o: CustomObjectId) -> Claims:

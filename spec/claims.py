@@ -161,7 +161,7 @@ class Property(Generic[S_contra]):  # noqa: UP046  (see above)
     timed_only: bool = False
     """Whether the property is about durations, so that untimed checks skip it."""
     allow_vacuous: bool = False
-    """For a `Whenever`: whether it is PROVED if `given` is never true."""
+    """Whether it may make no claim. A `Whenever` is then PROVED, and any other property is not checked."""
     kept_by: Property[Any] | None = None
     """For the kind "promise" (fairness of an abstract system): a step property that is true of the promised step.
 

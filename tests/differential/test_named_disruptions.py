@@ -12,11 +12,11 @@ from support.kubernetes import builder
 
 from clusterproof import Bounds
 from clusterproof.checker.check.complete import check_system
+from clusterproof.checker.check.empty_proofs import is_unexercised
 from clusterproof.checker.results.verdict import Verdict
 from clusterproof.checker.running.one_check import OneCheck
 from clusterproof.checker.testing.building import source_of
 from clusterproof.checker.testing.in_tests import check_source
-from clusterproof.limits import LimitKind
 from clusterproof.testing import system_from
 
 pytestmark = pytest.mark.slow
@@ -77,7 +77,7 @@ def with_verdict(result, verdict):
 
 
 def test_the_plan_has_the_verdicts_of_the_reference_engine():
-    """Both give one verdict and refute the same properties, but only a plan knows that no image is ever pulled."""
+    """Both give one verdict and refute the same properties, but only a plan knows that a named fault did nothing."""
     seen = Counter()
 
     @for_drawn(200, clusters(), phases=[Phase.generate], suppress_health_check=list(HealthCheck))
@@ -90,8 +90,7 @@ def test_the_plan_has_the_verdicts_of_the_reference_engine():
 
         assert refuted <= with_verdict(expected, Verdict.REFUTED) <= refuted | undetermined
         assert with_verdict(found, Verdict.PROVED) - refuted - undetermined <= with_verdict(expected, Verdict.PROVED)
-        pulls_nothing = any(each.kind is LimitKind.NO_IMAGE_PULL for one in found.properties for each in one.limits)
-        assert found.verdict is expected.verdict or pulls_nothing
+        assert found.verdict is expected.verdict or any(map(is_unexercised, found.properties))
         seen[found.verdict, expected.verdict] += 1
 
     agree()

@@ -46,6 +46,10 @@ def near_the_ground(s: Stairs) -> Claims:
 def silent(s: Stairs) -> Claims:
     yield from ()
 
+@always(needs=["fall"])
+def unhurt(s: Stairs) -> Claims:
+    yield claim(s.step >= 0, "the walker is not in the cellar")
+
 @always
 def raises(s: Stairs) -> Claims:
     yield claim(1 // s.step >= 0, "the step is a divisor")
@@ -53,8 +57,9 @@ def raises(s: Stairs) -> Claims:
 def having(*properties):
     return System(Stairs(), components=[walker], properties=properties)
 
-sound, flawed, empty = having(on_the_stairs), having(on_the_stairs, near_the_ground), having(silent)
-warned, raising = having(on_the_stairs, silent), having(near_the_ground, raises)
+sound, flawed, empty = having(on_the_stairs), having(on_the_stairs, near_the_ground), having(unhurt)
+vacuous = having(on_the_stairs, silent)
+warned, raising = having(on_the_stairs, unhurt), having(near_the_ground, raises)
 """
 CLIMB = '{"action": "climb"}\n'
 WEB = workload(replicas=1)
@@ -98,6 +103,7 @@ EXIT_CODES = {
     f"{CHECK} stairs.py:flawed --strict": 1,
     f"{CHECK} stairs.py:flawed --accept=near-the-ground": 0,
     f"{CHECK} stairs.py:empty": 2,
+    f"{CHECK} stairs.py:vacuous": 3,
     f"{CHECK} stairs.py:missing": 2,
     f"{CHECK} stairs.py:sound --bound=states=2": 3,
     f"{CHECK} stairs.py:raising": 4,

@@ -11,13 +11,7 @@ from support.harness.commands import run_command
 from support.harness.effort import only_if_full
 from support.kubernetes.group_manifests import AWAY_FROM, service, workload
 
-from clusterproof.checker.answering.preparing import prepare_subject
-from clusterproof.checker.answering.resolving import expanded
 from clusterproof.checker.cli import main
-from clusterproof.checker.reports.terminal.progress import ProgressLine
-from clusterproof.checker.request.division import divided
-from clusterproof.checker.request.request import Request
-from clusterproof.checker.request.subject import Part
 
 pytestmark = pytest.mark.usefixtures("in_empty_folder")
 
@@ -51,7 +45,8 @@ def verdicts(*found: dict[str, Any]) -> Verdicts:
     ("documents", "words", "count"),
     [
         pytest.param((CANNOT, workload("web")), ("k8s.yaml", "--property=replicas-converge"), 2, id="one refuted"),
-        pytest.param(ROOM, ("deleted.yaml", "--property=node-capacity"), 2, id="no room for both"),
+        pytest.param(ROOM, ("deleted.yaml", "--property=node-capacity", "--set=node_cpu=4"), 2, id="no room for both"),
+        pytest.param(ROOM, ("deleted.yaml", "--property=node-capacity"), 2, id="nothing to check"),
         *only_if_full(
             pytest.param((workload("web"),), ("k8s.yaml",), 2, id="properties of one group"),
             pytest.param(ROOM, ("k8s.yaml",), 5, id="more parts than groups"),
@@ -68,7 +63,8 @@ def test_all_parts_together(documents: Sequence[str], words: Sequence[str], coun
 
     assert verdicts(ran.data) == verdicts(*(each.data for each in parts))
     assert ran.code == max((each.code for each in parts), key=(0, 3, 1).index)
-    assert len([each for each in parts if each.data["states"]]) > 1 or "--slicing=off" in words
+    is_one_search = not {"--slicing=off", "--set=node_cpu=4"}.isdisjoint(words)
+    assert len([each for each in parts if each.data["states"]]) > 1 or is_one_search
 
 
 @pytest.mark.slow
@@ -87,15 +83,12 @@ def test_a_part_says_what_it_leaves_to_others() -> None:
 
 @pytest.mark.slow
 def test_large_groups_come_first() -> None:
-    """A group that takes as long as all others has a part of its own."""
+    """The largest group has a part of its own."""
     write(workload("web"), workload("db"), workload("large", replicas=3), service("large"), workload("cache"))
-    subject = prepare_subject(Request(target="k8s.yaml"), expanded(Request(target="k8s.yaml")), ProgressLine())
-    parts = [divided(subject, Part(number=number, count=2)).groups for number in (1, 2)]
+    parts = [run_command(*CHECK, "k8s.yaml", f"--part={number}/3") for number in (1, 2, 3)]
 
-    assert [[each.request.group for each in part] for part in parts] == [
-        [("Deployment/large", "Service/large")],
-        [("Deployment/web",), ("Deployment/db",), ("Deployment/cache",)],
-    ]
+    assert [cell["workload"] for cell in parts[0].data["cells"]] == ["Deployment/large"]
+    assert [len(each.data["cells"]) for each in parts] == [1, 2, 1]
 
 
 @pytest.mark.slow

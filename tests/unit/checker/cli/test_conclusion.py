@@ -51,7 +51,9 @@ def test_a_proof_hides_no_weaker_pass():
 @given(st.lists(st.sampled_from([*Verdict, None]), max_size=4), st.sampled_from(["refuted", "undetermined"]))
 def test_the_exit_code_of_a_result_agrees(verdicts, fail_on):
     """The released `CheckResult.exit_code` and the conclusion judge verdicts alike."""
-    answers = [plain_answer(PropertyResult(name="a", verdict=each), fail_on) for each in verdicts]
+    answers = [
+        plain_answer(PropertyResult(name="a", verdict=each), is_allowed=fail_on == "refuted") for each in verdicts
+    ]
 
     assert conclude(answers, (), Order.CHECK).exit_code == exit_code(verdicts, fail_on)
 

@@ -89,10 +89,11 @@ def test_a_check_without_an_answer_proposes_a_drill(command: Any) -> None:
 
 @pytest.mark.slow
 def test_no_time_for_a_random_run_is_the_reason(command: Any) -> None:
-    """If the time ends before the first random run, the conclusion says so."""
+    """If the time ends before the first random run, there is no answer, and the reason names the bound."""
     ran = command("explore", "hello-server", "--fault=crash-container=1", "--bound", "seconds=0.001", "--json=out.json")
 
-    assert (ran.code, ran.data["conclusion"]) == (2, "no-time")
+    assert (ran.code, ran.data["conclusion"]) == (3, "undetermined")
+    assert "0.001 seconds" in ran.screen
 
 
 @pytest.mark.slow

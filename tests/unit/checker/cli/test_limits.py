@@ -128,7 +128,7 @@ def test_another_program_is_named_in_every_output(command, here, fields, name):
     objects = workload(**fields), workload("other")
     (here / "app.yaml").write_text(as_text(*objects))
     files = ("json", "junit", "sarif", "comment", "html")
-    words = "check", "-f", "app.yaml", "--property=replicas-converge", *CALM
+    words = "check", "-f", "app.yaml", "--property=replicas-converge", "--fault=stop-control-plane=1"
     ran = command(*words, *(f"--{each}={each}" for each in files))
 
     assert ran.code == 0

@@ -68,13 +68,12 @@ def test_mutated_check_files_are_read_or_refused(here, capsys, number, edits, te
 
 @pytest.fixture(scope="module")
 def traces(tmp_path_factory: pytest.TempPathFactory) -> list[Any]:
-    """Return the traces of two small checks: a deadlock and a starving philosopher, and a machine that fails."""
+    """Return the traces of two small checks: a machine that fails, and one that reboots."""
     directory = tmp_path_factory.mktemp("traces")
-    run_command("check", "philosophers", "--set", "n=3", "--out", str(directory))
-    faults = ("--fault", "stop-control-plane=0", "--fault", "crash-container=0", "--fault", "crash-node=1")
     words = ("--property", "entry-point-reachable", "--slicing", "off", "--bound", "depth=1")
-    run_command("check", "hello-server", *faults, *words, "--out", str(directory))
-    found = [json.loads(path.read_text(encoding="utf-8")) for path in sorted(directory.glob("*.json"))]
+    for fault in ("crash-node", "reboot-node"):
+        run_command("check", "hello-server", "--fault", f"{fault}=1", *words, "--out", str(directory / fault))
+    found = [json.loads(path.read_text(encoding="utf-8")) for path in sorted(directory.glob("*/*.json"))]
     assert len(found) >= 2
     return found
 

@@ -237,7 +237,7 @@ def test_kinds_are_relative_to_the_file(drill):
 def test_a_trace_names_its_command():
     """A counterexample replays only if the user allows the command again."""
     write({OWN: "sources: [{command: cat web.in}]", "web.in": workload("web")})
-    words = ["--run-commands", "--property", "service-available", "--out", "../out", "--cores", "1"]
+    words = ["--run-commands", "--fault", "crash-container=1", "--out", "../out", "--cores", "1"]
     assert main(["check", *words]) == 1
     (trace,) = Path("../out").glob("*.json")
 

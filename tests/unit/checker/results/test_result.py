@@ -4,6 +4,7 @@ from __future__ import annotations
 
 import json
 
+import attrs
 from support.systems.small import a_loss_is_noticed, crash, done_is_done, lease, nothing_is_lost, says_nothing, shop
 
 from clusterproof import unbounded
@@ -34,7 +35,7 @@ RUN = {
 
 def test_the_json_of_a_run():
     """The JSON has the documented keys, and verdict words occur only as values of `verdict`."""
-    result = check_system(shop(nothing_is_lost, done_is_done, says_nothing))
+    result = check_system(shop(nothing_is_lost, done_is_done, attrs.evolve(says_nothing, allow_vacuous=True)))
     written = json.loads(json.dumps(result.to_json()))
 
     assert set(written) == {*RUN, "warnings"}

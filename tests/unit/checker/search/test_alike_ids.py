@@ -29,6 +29,7 @@ from clusterproof import (
     weak,
 )
 from clusterproof.checker.check import check_system
+from clusterproof.checker.check.empty_proofs import is_unexercised
 from clusterproof.checker.results.verdict import Verdict
 
 Host = NewType("Host", str)
@@ -58,7 +59,7 @@ def answers(system: System[Any], **options: Any) -> dict[tuple[str, str], object
     """Return the verdict for every property and object, with the length of the shortest trace to a state or step."""
     found = {}
     for one in check_system(system, **options).properties:
-        holds = one.verdict in {None, Verdict.PROVED} and one.kind != "reachable"
+        holds = (one.verdict in {None, Verdict.PROVED} or is_unexercised(one)) and one.kind != "reachable"
         lengths = {len(trace.steps) for trace in one.traces if one.kind in {"always", "step"}}
         found[one.name, one.object_name] = "holds" if holds else (one.verdict, min(lengths, default=0))
     return found

@@ -7,6 +7,7 @@ from support.kubernetes.builder import app, probe
 from support.kubernetes.group_manifests import autoscaler, workload
 
 from clusterproof.checker.answering.resolving import resolve
+from clusterproof.checker.request.question import completed
 from clusterproof.checker.request.request import FaultChoice, Request
 from clusterproof.checker.request.subject import Preparation
 
@@ -31,13 +32,11 @@ NO_FAULTS = {"stop-control-plane": 0, "crash-container": 0}
         ((workload("web", cpu="100m"), autoscaler("web"), workload("db")), {}, {}, True),
     ],
 )
-def test_who_may_notice_the_timers_of_others(documents, faults, settings, may_notice, tmp_path):
+def test_who_may_notice_the_timers_of_others(documents, faults, settings, may_notice, tmp_path, monkeypatch):
     """The whole cluster is needed only if something can strike one group while timers run in two."""
+    monkeypatch.setattr("clusterproof.checker.k8s.recovery.planning.MAX_PODS_TOGETHER", 0)
     path = tmp_path / "k8s.yaml"
     path.write_text("---\n".join(documents))
-    budgets = {name: FaultChoice(budget=budget) for name, budget in faults.items()}
-    subject = resolve(
-        Request(manifests=(str(path),), faults=budgets, settings=settings), Preparation(separate_groups=True)
-    )
-    assert len(subject.groups) == 2
+    budgets = {name: FaultChoice(budget=budget) for name, budget in (dict.fromkeys(NO_FAULTS, 1) | faults).items()}
+    subject = resolve(completed(Request(manifests=(str(path),), faults=budgets, settings=settings)), Preparation())
     assert subject.shares_timers == may_notice
