@@ -39,7 +39,7 @@ SCREENS = {
     "cluster-warnings.txt": ("check --event=rollout", [WEB, ingress(), CHART]),
     "cluster-many.txt": ("check --event=upgrade", [WEB, budget(maxUnavailable=0), *many(8)]),
     "cluster-no-answer.txt": ("check --event=upgrade --bound=states=5", [WEB]),
-    "cluster-outage.txt": ("check --fault=stop-control-plane=0", [workload(replicas=1), service()]),
+    "cluster-outage.txt": ("check --fault=crash-container=1", [workload(replicas=1), service()]),
     "cluster-random.txt": ("explore --event=rollout --seed=1 --examples=2 --database=none", [WEB]),
     "cluster-shortage.txt": ("check --event=worker-lost", [*workers(1000, 1000), *running("web", 700, "n1", "n2")]),
     "cluster-broken-now.txt": (
