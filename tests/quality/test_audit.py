@@ -225,6 +225,7 @@ def placement_symmetry(patch: pytest.MonkeyPatch) -> System[Any]:
 class Shortcut:
     is_reduced: bool = False
     rang: bool = False
+    is_polished: bool = False
 
 
 bell = Component("bell")
@@ -234,6 +235,11 @@ bell = Component("bell")
 def ring(s: Shortcut) -> None:
     require(not s.is_reduced)
     s.rang = True
+
+
+@bell.action
+def polish(s: Shortcut) -> None:
+    s.is_polished = True
 
 
 @always

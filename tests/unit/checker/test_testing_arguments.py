@@ -99,15 +99,14 @@ def test_a_named_property_needs_an_answer(search: Any, name: str) -> None:
 
 
 @pytest.mark.slow
-def test_the_command_warns_of_a_named_property_without_object(tmp_path: Path, capsys: Any) -> None:
-    """Only `--strict` fails for it."""
+def test_the_command_fails_a_named_property_without_object(tmp_path: Path, capsys: Any) -> None:
+    """A proof of another property does not make up for it."""
     (tmp_path / "web.yaml").write_text(as_text(WEB))
-    command = ["check", "-f", str(tmp_path), "--property", "node-capacity"]
+    command = ["check", "-f", str(tmp_path), "--event", "container-crash", "--property", "replicas-converge"]
 
-    assert main([*command, "--property", "jobs-finish"]) == 0
-    assert "nothing was checked for jobs-finish" in capsys.readouterr().out
-    assert main([*command, "--property", "jobs-finish", "--strict"]) == 3
-    assert main([*command, "--strict"]) == 0
+    assert main([*command, "--property", "jobs-finish"]) == 3
+    assert "UNDETERMINED for jobs-finish" in capsys.readouterr().out
+    assert main(command) == 0
 
 
 @pytest.mark.slow
