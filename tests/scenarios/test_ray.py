@@ -35,6 +35,8 @@ sys.exit(main())
 """
 IMPATIENT = "signal.signal(signal.SIGUSR1, lambda *_: setattr(cluster, 'SILENT_SECONDS', 1))"
 """After this signal, a check waits only a second for its cluster. Before it, Ray may take its time to start."""
+COUNTING = "progress.ProgressLine.search = lambda _, now: print(now.states, 'states', file=sys.stderr, flush=True)"
+"""The progress line of a cluster counts only its cells."""
 
 OF_THE_RUN = re.compile(r'"(seconds|peak_mib)": [0-9.]+')
 ONE_SEARCH = "--fault=crash-container=1"
@@ -142,10 +144,11 @@ def test_nothing_to_send(nodes, groups):
     assert "this machine did the check, because there was nothing to send" in said
 
 
-def test_ctrl_c(nodes, groups):
-    """The progress of the nodes is shown, and after Ctrl-C they return what they have found."""
-    check = start(nodes, *groups, *ENDLESS, "--ray=auto", before="progress.QUIET_SECONDS = 0")
-    assert any(re.search(r": [1-9][\d,]* states found", line) for line in check.stderr)  # a slow node has none at first
+def test_ctrl_c(nodes):
+    """The progress of the nodes arrives, and after Ctrl-C they return what they have found."""
+    Path("k8s.yaml").write_text(workload("web", replicas=3))  # a refutation would end the search by itself
+    check = start(nodes, "-f", "k8s.yaml", "--workers=2", *ENDLESS, "--ray=auto", before=COUNTING)
+    assert any(re.match(r"[1-9]\d* states", line) for line in check.stderr)  # a slow node has none at first
     check.send_signal(signal.SIGINT)
     result, said = ended(check)
 
