@@ -136,6 +136,11 @@ class PropertyResult(Displayed):
         return self.verdict is Verdict.PROVED and is_reduced(self.rests_on) and not is_audited
 
 
+def has_interrupted_search(result: CheckResult) -> bool:
+    """Whether Ctrl-C has ended one of its searches."""
+    return any(stopped_by(each.cut) is StoppedBy.USER for each in result.explorations)
+
+
 def limited(result: PropertyResult, limits: Iterable[Limit]) -> PropertyResult:
     """Decide whether a proof stands with these limits. A trace that replays stands in any case."""
     return apply_limits(result, limits) if result.rests_on_every_state else result

@@ -7,8 +7,7 @@ from collections.abc import Callable
 from clusterproof.checker.reports.conclusion.expected import ExpectedFindings
 from clusterproof.checker.reports.terminal.progress import ProgressLine
 from clusterproof.checker.request.subject import Subject
-from clusterproof.checker.results.result import CheckResult
-from clusterproof.checker.results.stop_reason import StoppedBy, stopped_by
+from clusterproof.checker.results.result import CheckResult, has_interrupted_search
 from clusterproof.checker.running.one_search import OneSearch
 from clusterproof.checker.running.trials.fix_trials import AnyTrials, TryUpdate, with_trials
 from clusterproof.data_classes import define
@@ -29,8 +28,7 @@ class TimedSearch:
 
     def with_trials(self, result: CheckResult, kind: Callable[..., AnyTrials]) -> CheckResult:
         """The result with trials of its fixes."""
-        is_interrupted = StoppedBy.USER in {stopped_by(each.cut) for each in result.explorations}
-        if is_interrupted or not (result.traces and self.update):
+        if has_interrupted_search(result) or not (result.traces and self.update):
             return result
         trials = kind(
             first=result,

@@ -5,7 +5,6 @@ from __future__ import annotations
 from collections.abc import Collection, Iterable
 from functools import cached_property
 
-from clusterproof.checker.k8s.cluster.scope.parameters import SIZES
 from clusterproof.checker.k8s.recovery.plan import EventPlan, WorkloadGroup
 from clusterproof.checker.k8s.recovery.room.bound import may_need_its_node
 from clusterproof.checker.k8s.recovery.room.load import Load
@@ -46,9 +45,7 @@ class SharedDrains:
 
     def may_be_tied(self, group: WorkloadGroup) -> bool:
         """Whether the rules or the volumes of a group may allow a new pod only the drained worker."""
-        request = self.plan.request
-        has_sizes = self.plan.whole.request.nodes or not SIZES.keys().isdisjoint(request.settings)
-        if self.plan.additions.has_further_events or (has_sizes and self.plan.room is None):
+        if self.plan.additions.has_further_events or (self.plan.has_node_sizes and self.plan.room is None):
             return True  # nothing has counted what else may close a node
         return _has_tied_pod(self._load, group) or self.may_be_tied_under_load(group)
 
