@@ -29,7 +29,9 @@ from clusterproof.checker.state_machine import SystemStateMachine, to_state_mach
 from clusterproof.checker.testing import PropertyFailed, replay
 from clusterproof.runtime.compiled import Compiled
 
-QUICK = settings(max_examples=100, deadline=None, database=None, derandomize=True, print_blob=False)
+QUICK = settings(
+    SystemStateMachine.TestCase.settings, max_examples=100, database=None, derandomize=True, print_blob=False
+)
 
 
 def failure_of(machine: type[SystemStateMachine], how: settings = QUICK) -> PropertyFailed:

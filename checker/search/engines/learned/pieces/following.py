@@ -49,7 +49,8 @@ class Followed(NamedTuple):
         """The rows after some consecutive effects, one for each row."""
         after = rows.copy()
         if len(effects):
-            ends = np.append(self.effects[effects[0] : effects[-1] + 2, FIRST_WRITE], len(self.writes))[: len(rows) + 1]
+            starts = self.effects[effects[0] : effects[-1] + 2, FIRST_WRITE]
+            ends = np.append(starts, np.int32(len(self.writes)))[: len(rows) + 1]
             slots, values = self.writes[ends[0] : ends[-1]].T
             after[np.repeat(np.arange(len(rows)), np.diff(ends)), slots] = values
         return after

@@ -152,9 +152,9 @@ class Effects:
     def _put_behind(self, passing: PassingEffects) -> None:
         """Store passing effects behind the others, with the entries that end the last ranges."""
         count, leaves = len(passing.names), np.zeros((len(passing.leaves) + 1, 2), np.int32)
-        leaves[:, 0] = self._effect.size + np.append(passing.leaves, count)
+        leaves[:, 0] = self._effect.size + np.append(passing.leaves, np.int32(count))
         records = np.zeros((count + 1, 7), np.int32)
-        records[:, FIRST] = self._writes.size + np.append(passing.first_writes, len(passing.writes))
+        records[:, FIRST] = self._writes.size + np.append(passing.first_writes, np.int32(len(passing.writes)))
         records[:-1, SURE] = records[:-1, END] = records[1:, FIRST]
         records[:, RAW] = self._raw.size
         records[:-1, FLAGS:] = self._effect.items[:, FLAGS:].take(passing.names, axis=0)
