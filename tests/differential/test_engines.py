@@ -12,7 +12,7 @@ from support.harness.effort import fixed, for_drawn, minimum, scaled
 from support.strategies.table_systems import properties_of, tables
 from support.strategies.table_systems import system_of as system_of_table
 from support.strategies.world_properties import PROPERTIES
-from support.strategies.worlds import Plan, Rule, add, system_of, worlds
+from support.strategies.worlds import MOTORS, Plan, Rule, add, system_of, worlds
 
 from clusterproof import Bounds, Claims, System, always, claim
 from clusterproof.checker.check.selection import instances_of, selected
@@ -22,6 +22,7 @@ from clusterproof.checker.search.replay.replay import replay_steps
 from clusterproof.checker.search.shared.answers import EngineAnswer, EngineRun
 from clusterproof.checker.search.shared.monitor import LIVENESS
 from clusterproof.checker.search.shared.options import Engine, Options
+from clusterproof.fairness import Fairness
 from clusterproof.runtime.compiled import Compiled
 from clusterproof.runtime.radix_trees import insert
 
@@ -124,6 +125,11 @@ SOMETIMES = (
 )  # fmt: skip
 
 
+_ADDS_FOREVER = Rule(guards=(), effects=((add, 0, 1),), fair=Fairness.WEAK)
+RARE_WORLDS = (Plan(rules=(MOTORS[0], _ADDS_FOREVER), properties=PROPERTIES),)
+"""A pool runs out, so that proofs are withheld. Which worlds a seed draws changes with the releases of Hypothesis."""
+
+
 def test_worlds():
     """All engines agree on systems that use the whole language, with every kind of answer among them."""
     seen: Counter[object] = Counter()
@@ -133,6 +139,8 @@ def test_worlds():
 
     for fixed_seed in (7, 14):  # one quarter alone lacks some kinds of answers
         for_drawn(200, worlds(PROPERTIES), fixed_seed=fixed_seed)(compare)()
+    for plan in RARE_WORLDS:
+        compare(plan)
     assert {what: seen[what] for what in SOMETIMES if seen[what] < minimum(2)} == {}
 
 

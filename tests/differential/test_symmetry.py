@@ -15,7 +15,7 @@ from support.kubernetes.clusters import WORKER, deployment, small_system
 from support.strategies.hotel_properties import FAIR_TO_IDS, UNFAIR_TO_IDS, goes_on
 from support.strategies.symmetric_systems import UNFAIRLY_COUNTING, Recipe, recipes, symmetric_system
 from support.strategies.world_properties import PROPERTIES
-from support.strategies.worlds import system_of, worlds
+from support.strategies.worlds import MOTORS, Plan, system_of, worlds
 from support.systems.builtin import NO_FAULTS, example
 from support.systems.small import (
     all_is_done,
@@ -161,6 +161,7 @@ def test_random_worlds():
         agree(system_of(plan), seen)
 
     compare()
+    agree(system_of(Plan(rules=MOTORS[2:5], properties=PROPERTIES)), seen)  # few drawn worlds treat their items alike
     assert seen["merged"] >= minimum(3)
 
 
