@@ -61,9 +61,15 @@ def exported(manifest: Object) -> Object:
     return with_metadata(manifest, uid="00000000-0000-4000-8000-000000000001")
 
 
+def begins_within(memory):
+    """Return the part of a pod whose init container has a memory limit."""
+    return {"initContainers": [{"name": "setup", "image": "setup:1", "resources": {"limits": {"memory": memory}}}]}
+
+
 TWINS = {
     "a tiny limit in a CronJob": ("tiny-limit", hourly(limited("512m")), hourly(limited("512Mi"))),
     "a tiny limit in a CronJob that runs": ("tiny-limit", hourly(limited("1")), hourly(limited("1"), suspend=True)),
+    "a tiny limit in an init container": ("tiny-limit", web(begins_within("512m")), web(begins_within("512Mi"))),
     "a closed port in a Job": ("closed-port", job(pod=waits_for("api", 8080)), job(pod=waits_for("api"))),
     "a closed port in a Job that has pods": (
         "closed-port",

@@ -12,8 +12,8 @@ def unusable_limit(spec: PodSpec) -> tuple[str, int] | None:
 
     Source: pkg/kubelet/eviction/eviction_manager.go (podEphemeralStorageLimitEviction)
     """
-    limits = [each.limits for each in spec.containers]
+    limits = [each.limits for each in (*spec.init_containers, *spec.containers)]
     found = [("memory", each["memory"]) for each in limits if each.get("memory")]
-    if disk := [each[DISK] for each in limits if DISK in each]:
+    if disk := [each.limits[DISK] for each in spec.containers if DISK in each.limits]:
         found.append((DISK, sum(disk)))
     return next(((resource, limit) for resource, limit in found if limit < MIN_LIMIT), None)
