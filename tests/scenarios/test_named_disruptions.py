@@ -281,15 +281,26 @@ def test_a_service_is_proved_from_the_placement_of_the_dump(words, homes, code):
     assert run_on(f"prove {words}", web, service(), nodes=[*nodes, *pods_of(web, *homes)]).code == code
 
 
-@pytest.mark.parametrize("words", ["--event drain", "--set upgrades=1"])
-def test_all_groups_share_the_uncordon(words):
+@pytest.mark.parametrize(
+    "words",
+    [
+        "--event drain",
+        "--set upgrades=1",
+        "--event container-crash --set upgrades=1",
+        "--event rollout --set upgrades=1",
+    ],
+)
+@pytest.mark.parametrize(("healthy", "shown"), [(1, "PROVED, but"), (0, "PROVED")])
+def test_all_groups_share_the_uncordon(words, healthy, shown):
     """A pod that needs its node again is no plain proof while another workload may block the drain."""
     tied = workload("tied", replicas=1, pod={"nodeSelector": {"kubernetes.io/hostname": "node-0"}})
     nodes = [node(f"node-{n}", size=SIZE) for n in range(3)]
 
-    ran = run_on(f"prove {words} --workload tied", tied, workload(replicas=1), budget(minAvailable=1), nodes=nodes)
+    ran = run_on(
+        f"prove {words} --workload tied", tied, workload(replicas=1), budget(minAvailable=healthy), nodes=nodes
+    )
 
-    assert ran.cell("tied")["shown"] == "PROVED, but"
+    assert ran.cell("tied")["shown"] == shown
 
 
 # ---------------------------------------------------------------- nothing to check

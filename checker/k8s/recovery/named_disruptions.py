@@ -41,7 +41,7 @@ def _with_start(request: Request) -> Request:
     """A named fault that starts an event gets the arguments of that event. All others happen beside it."""
     named = request.named_disruptions
     assert named is not None
-    if drains := upgrades_of(request):  # only this event's arguments know that all groups share the uncordon
+    if drains := upgrades_of(request):
         settings = {**request.settings, UPGRADES: str(drains - 1)}
         return attrs.evolve(request, settings=settings, named_disruptions=attrs.evolve(named, start=DRAIN))
     start = next((name for name in STARTS if name in named.names), "")

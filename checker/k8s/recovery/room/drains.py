@@ -38,16 +38,11 @@ def with_drains_of_others(
 
     search_others: searches groups that are not reported.
     """
-    drained = {search: result for search, result in results.items() if search.question.effects.drains}
+    shared = SharedDrains(plan=plan)
+    drained = {search: result for search, result in results.items() if shared.has_drain(search.question)}
     if not drained:
         return [*results.values()]
-    drains = _Drains(
-        shared=SharedDrains(plan=plan),
-        drain=next(iter(drained)).question,
-        results=drained,
-        scheduler=scheduler,
-        search_others=search_others,
-    )
+    drains = _Drains(shared=shared, results=drained, scheduler=scheduler, search_others=search_others)
     return [drains.judged(search) if search in drained else result for search, result in results.items()]
 
 
@@ -65,11 +60,10 @@ class _Drains:
     """Each further search runs only if a cell depends on it."""
 
     shared: SharedDrains
-    drain: Question
     results: Results
     scheduler: Scheduler
     search_others: Callable[[EventPlan], Results]
-    _movable: dict[tuple[str, ...], set[str]] = attrs.field(init=False, factory=dict)
+    _movable: dict[tuple[Question, tuple[str, ...]], set[str]] = attrs.field(init=False, factory=dict)
     _is_interrupted: bool = attrs.field(init=False)
 
     @_is_interrupted.default
@@ -106,7 +100,7 @@ class _Drains:
         clients = self._clients_of(group, result.lifted)
         doubtful = dict.fromkeys((*holding, *(name for name in limited if name not in clients)))
         awaited = ((row, name) for name in doubtful for each in rows if name in near[each] for row in rows[each])
-        cells = (self._limited_cell(row, names) for row, names in grouped(dict.fromkeys(awaited)).items())
+        cells = (self._limited_cell(search, row, names) for row, names in grouped(dict.fromkeys(awaited)).items())
         return attrs.evolve(result, cells=(*result.cells, *cells))
 
     def _limited_by_its_group(self, search: EventSearch, result: EventResult, passed: list[str]) -> Iterator[EventCell]:
@@ -117,7 +111,7 @@ class _Drains:
         if others and self.shared.may_hold(group) and (lacks_room(group) or self.shared.may_be_tied(group)):
             for row in self._waiting_rows(search, group, [*others]):
                 limit = Limit(LimitKind.DRAIN_OF_OTHERS, detail=some_of(others[row]))
-                yield EventCell(workload=row, event=self.drain.event, limits=(limit,))
+                yield EventCell(workload=row, event=search.question.event, limits=(limit,))
 
     def _unasked_holders(self, group: WorkloadGroup) -> list[str]:
         """A late binding comes even if the group blocks its own drain, which named properties may leave unchecked."""
@@ -131,30 +125,30 @@ class _Drains:
         clients = (each for each in self.shared.plan.all_groups if any(one.need in needs for one in each.guards))
         return {name for each in clients for name in each.workloads}
 
-    def _limited_cell(self, row: str, others: list[str]) -> EventCell:
+    def _limited_cell(self, search: EventSearch, row: str, others: list[str]) -> EventCell:
         holding = [name for name in others if name in self._doubts.holding]
         advice = f"This assumption is not proved for {some_of(holding)}." if holding else ""
         limit = Limit(LimitKind.DRAIN_OF_OTHERS, detail=some_of(others), advice=advice)
-        return EventCell(workload=row, event=self.drain.event, limits=(limit,))
+        return EventCell(workload=row, event=search.question.event, limits=(limit,))
 
     def _waiting_rows(self, search: EventSearch, needed: WorkloadGroup, passed: list[str]) -> list[str]:
         """The passed rows of a search that may need the uncordon because of a group: their own, or a server."""
         if lacks_room(needed) or self.shared.may_be_tied_under_load(needed):
             return passed
-        movable = self._without_uncordon(needed)
+        movable = self._without_uncordon(needed, search.question)
         if needed is search.group:
             return [row for row in passed if row not in movable]
         return [] if movable.issuperset(needed.workloads) else passed
 
-    def _without_uncordon(self, group: WorkloadGroup) -> set[str]:
+    def _without_uncordon(self, group: WorkloadGroup, question: Question) -> set[str]:
         """The workloads of a group that are proved even if the drained worker stays cordoned."""
-        key = *group.objects, *group.workloads
+        key = question, (*group.objects, *group.workloads)
         if key not in self._movable and not self._is_interrupted:
             alone = attrs.evolve(group, promises={})
             plan, quiet = self.shared.plan, self.scheduler.quiet()
             if not plan.additions.properties:  # the group may be a server, whose pods must come back
                 plan = plan.with_default_question()
-            search = EventSearch(plan=plan, group=alone, question=self.drain, unanswered=(), has_uncordon=False)
+            search = EventSearch(plan=plan, group=alone, question=question, unanswered=(), has_uncordon=False)
             (found,) = attrs.evolve(quiet, bounds=with_allowance(quiet.bounds)).run([search], lambda *_: None)
             self._is_interrupted = found.is_stopped_by(StoppedBy.USER)
             self._movable[key] = set(_passed_rows(found))
@@ -163,7 +157,7 @@ class _Drains:
     @cached_property
     def _is_asked(self) -> bool:
         """Whether the end of the drain is among the properties."""
-        asked = with_questions(self.shared.plan.request, [self.drain]).properties
+        asked = with_questions(self.shared.plan.request, [each.question for each in self.results]).properties
         return drain_is_not_blocked.name in map(dashed, asked)
 
     @cached_property
@@ -186,8 +180,8 @@ class _Drains:
             return self._doubts_in(self.results)
         if self._is_interrupted:
             return _Doubts(self._suspects, [])
-        plan, groups = self.shared.plan, (attrs.evolve(each, questions=(self.drain,)) for each in self._unsearched)
-        others = attrs.evolve(plan.with_default_question(), groups=tuple(groups))
+        others = attrs.evolve(self.shared.plan.with_default_question(), groups=tuple(self._unsearched))
+        others = others.only(lambda _, question: self.shared.has_drain(question))
         found = self.search_others(others)
         self._is_interrupted = _has_interrupt(found)
         return self._doubts_in({**self.results, **found})

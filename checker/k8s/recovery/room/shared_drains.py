@@ -6,6 +6,7 @@ from collections.abc import Collection, Iterable
 from functools import cached_property
 
 from clusterproof.checker.k8s.recovery.plan import EventPlan, WorkloadGroup
+from clusterproof.checker.k8s.recovery.questions import Question
 from clusterproof.checker.k8s.recovery.room.bound import may_need_its_node
 from clusterproof.checker.k8s.recovery.room.load import Load
 from clusterproof.data_classes import frozen
@@ -19,9 +20,13 @@ class SharedDrains:
 
     plan: EventPlan
 
+    def has_drain(self, question: Question) -> bool:
+        """Whether a worker is drained and uncordoned in the runs of a question, as its event or beside it."""
+        return question.effects.drains or self.plan.additions.drains
+
     def holders(self, groups: Iterable[WorkloadGroup]) -> list[WorkloadGroup]:
         """Those of some groups that may hold up a drain."""
-        drained = (group for group in groups if any(each.effects.drains for each in group.questions))
+        drained = (group for group in groups if any(map(self.has_drain, group.questions)))
         return [*filter(self.may_hold, drained)]
 
     def may_hold(self, group: WorkloadGroup) -> bool:
