@@ -27,6 +27,7 @@ from clusterproof.processes.syntax import (
     blocks_of,
     generated,
     has,
+    is_endless,
     label_of,
     variable,
 )
@@ -187,6 +188,8 @@ def _last_loop(block: Block) -> Block:
     """The body of the loop with which a block ends, also inside a procedure; empty if it ends otherwise."""
     statements = [each for each in block if has(each, ast.Await)]
     match statements[-1:]:
+        case [ast.While(body=[only]) as loop] if label_of(only) and not is_endless(loop):  # it spins, and does no work
+            return []
         case [ast.While(body=body) | ast.For(body=body)]:
             return body
         case [Inlined(body=body)]:
