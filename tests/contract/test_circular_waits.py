@@ -1,6 +1,17 @@
 """By default, processes that wait for each other are a deadlock, and a system that has come to rest is none."""
 
 import pytest
+from support.systems.spins import (
+    beside_strangers,
+    greetings_beside_strangers,
+    on_call,
+    polling_client,
+    retrying_after_a_fault,
+    spinning_after_a_fault,
+    spinning_at_the_end,
+    spinning_beside_strangers,
+    spinning_producers,
+)
 from support.systems.waits import (
     Shared,
     after_a_fault,
@@ -37,6 +48,9 @@ from clusterproof import (
     reachable,
     unbounded,
 )
+from clusterproof.checker.request.division import with_only_properties
+from clusterproof.checker.request.request import Request
+from clusterproof.checker.request.subject import Subject
 from clusterproof.checker.search.engines import choice
 from clusterproof.testing import PropertyFailed, check, check_system, explore_system, to_state_machine
 
@@ -60,12 +74,18 @@ def verdicts(result):
         after_a_fault,
         beside_a_report,
         queue,
+        spinning_after_a_fault,
+        retrying_after_a_fault,
+        spinning_at_the_end,
+        spinning_beside_strangers,
+        greetings_beside_strangers,
     ],
 )
 def test_a_circle_is_refuted_and_an_order_is_proved(threads, engine):
     """The mended system has no verdict on deadlocks, because the default rule proves less than that name says."""
     flawed = check_system(threads(is_ordered=False), engine=engine)
-    invariant = "UNDETERMINED" if threads is listeners else "PROVED"  # no action of the listeners ever happens
+    is_unexercised = threads in (listeners, greetings_beside_strangers)  # no action happens, or no message is lost
+    invariant = "UNDETERMINED" if is_unexercised else "PROVED"
     assert verdicts(flawed) == {"no-deadlock": "REFUTED", "is-counted": invariant}
     assert 'System(deadlock="allowed")' in flawed.traces[0].why.notes[-1]
     assert verdicts(check_system(threads(is_ordered=True), engine=engine)) == {"is-counted": "PROVED"}
@@ -87,6 +107,11 @@ def test_a_circle_is_refuted_and_an_order_is_proved(threads, engine):
         full_buffer(),
         pipeline(),
         broken_barrier(),
+        on_call(faults=0),
+        on_call(faults=1),
+        polling_client(),
+        spinning_producers(),
+        *map(beside_strangers, [losers(), idle_master(), spent_server(), greetings(is_ordered=True, losses=unbounded)]),
     ],
 )
 def test_rest_is_no_deadlock(system):
@@ -102,10 +127,20 @@ def test_a_crash_must_free_the_lock(is_freed):
     assert found.get("no-deadlock") == (None if is_freed else "REFUTED")
 
 
-def test_naming_a_property_keeps_the_rule():
+@pytest.mark.parametrize("deadlock", [None, "forbidden"])
+@pytest.mark.parametrize("is_ordered", [False, True])
+def test_naming_a_property_keeps_the_rule(is_ordered, deadlock):
     """A cluster always names its properties, so a name must not decide whether a deadlock counts."""
-    found = check_system(philosophers(is_ordered=False), properties=["is-counted"])
-    assert verdicts(found) == {"no-deadlock": "REFUTED", "is-counted": "PROVED"}
+    found = check_system(evolve(philosophers(is_ordered=is_ordered), deadlock=deadlock), properties=["is-counted"])
+    assert verdicts(found) == {"is-counted": "PROVED"} | ({} if is_ordered else {"no-deadlock": "REFUTED"})
+
+
+@pytest.mark.parametrize("named", [(), ("is-counted",)])
+def test_a_selection_keeps_the_rule(named):
+    """For `--part` and `pytest -k`, the strict rule is never weaker than the default one."""
+    system = evolve(philosophers(is_ordered=False), deadlock="forbidden")
+    subject = with_only_properties(Subject(title="", request=Request(), system=system, named=named), ["is-counted"])
+    assert verdicts(check_system(subject.system, properties=["is-counted"]))["no-deadlock"] == "REFUTED"
 
 
 @pytest.mark.slow
@@ -146,7 +181,9 @@ def test_the_default_rule_is_no_property_of_its_own():
 
 
 @pytest.mark.slow
-@pytest.mark.parametrize("threads", [after_a_fault, beside_a_report, queue])
+@pytest.mark.parametrize(
+    "threads", [after_a_fault, beside_a_report, queue, spinning_after_a_fault, greetings_beside_strangers]
+)
 def test_random_runs_find_each_kind_of_circle(threads):
     """A fault, a report and a loop hide nothing from `explore`."""
     assert verdicts(explore_system(threads(is_ordered=False), seed=0, examples=20))["no-deadlock"] == "REFUTED"
@@ -167,3 +204,15 @@ def test_random_runs_use_the_same_rule(is_ordered):
     else:
         with pytest.raises(PropertyFailed, match="wait for each other"):
             machine.is_no_deadlock()
+
+
+@pytest.mark.slow
+def test_the_state_machine_sees_spins_after_a_fault():
+    """It asks the same rule as a check."""
+    machine = to_state_machine(spinning_after_a_fault(is_ordered=False))()
+    machine.take("world.strike()")
+    for name in ("choose", "try", "try"):
+        for me in (0, 1):
+            machine.take(f"thread[{me}].{name}()")
+    with pytest.raises(PropertyFailed, match="wait for each other"):
+        machine.is_no_deadlock()

@@ -33,6 +33,7 @@ class Store(Cluster):
     """A cluster with two locks and a lease."""
 
     free: Map[int, bool] = Map({0: True, 1: True})
+    inbox: Map[int, int | None] = Map({0: None, 1: None})
     lease: Timer = Timer()
     is_stale: bool = False
 
@@ -57,6 +58,38 @@ def threads(*, is_ordered: bool):
         c.free[first] = True
 
     return thread
+
+
+def spinners(*, is_ordered: bool):
+    """The same threads spin for their second lock."""
+
+    @process(ids=[0, 1], fair=weak)
+    async def thread(c: Store, me: int) -> None:
+        await label("first")
+        first: int = 0 if is_ordered else me
+        require(c.free[first])
+        c.free[first] = False
+        await label("second")
+        while not c.free[1 - first]:
+            await label("spin")
+        c.free[first] = True
+
+    return thread
+
+
+def peers(*, is_ordered: bool):
+    """Two peers greet each other. Without an order, both wait to be greeted first."""
+
+    @process(ids=[0, 1], fair=weak)
+    async def peer(c: Store, me: int) -> None:
+        await label("start")
+        if is_ordered and me == 0:
+            c.inbox[1] = 0
+        await label("listen")
+        sender = require(c.inbox[me])
+        c.inbox[sender] = me
+
+    return peer
 
 
 @process(fair=weak)
@@ -90,6 +123,16 @@ def test_a_circle_fails_under_every_question(beside_web, question, search):
     with pytest.raises(PropertyFailed, match=r"REFUTED +no-deadlock"):
         search(beside_web(threads(is_ordered=False), **options))
     search(beside_web(threads(is_ordered=True), **options))
+
+
+@pytest.mark.parametrize("search", [check, explored])
+@pytest.mark.parametrize("own", [spinners, peers])
+def test_spins_and_messages_hang_in_a_cluster(beside_web, own, search):
+    """No controller of the cluster can assign the fields for which they wait."""
+    options = {"events": ["rollout"], "properties": [writes_in_time]}
+    with pytest.raises(PropertyFailed, match=r"REFUTED +no-deadlock"):
+        search(beside_web(own(is_ordered=False), **options))
+    search(beside_web(own(is_ordered=True), **options))
 
 
 @pytest.mark.parametrize("search", [check, explored])

@@ -41,6 +41,7 @@ class Shared:
     sent: Bag[Ping] = frozenset()
     asleep: frozenset[int] = frozenset()
     is_broken: bool = False
+    is_dark: bool = False
     shown: int = 0
 
 
@@ -196,7 +197,7 @@ def with_fault(system, effect=lambda _: None):
     return system_of(*system.components, world, budgets={**system.budgets, strike: 1})
 
 
-def after_a_fault(*, is_ordered: bool):
+def after_a_fault(*, is_ordered: bool, acquire=acquire):
     """Only a fault makes the second thread take the locks in its own order."""
 
     @process(ids=[0, 1])
@@ -206,7 +207,7 @@ def after_a_fault(*, is_ordered: bool):
         await acquire(s, first)
         await acquire(s, 1 - first)
         await label("release")
-        s.free[0] = s.free[1] = True
+        s.free[0], s.free[1], s.taken = True, True, frozenset()
 
     return with_fault(system_of(thread))
 
