@@ -138,7 +138,7 @@ class Simulation:
         return attrs.evolve(result, traces=tuple(attrs.evolve(each, events=tuple(events)) for each in traces))
 
     def summary(
-        self, found: Iterable[PropertyResult], why_open: str, cut: StopReason, seed: int = 0, profile: str = ""
+        self, found: Iterable[PropertyResult], why_open: str, cut: StopReason, seed: int, profile: str
     ) -> CheckResult:
         """The result of all scenarios: some verdicts, and UNDETERMINED for every property."""
         result = unexplored(attrs.evolve(self.subject, incomplete=why_open), self._compiled)
