@@ -70,7 +70,7 @@ def compare(seed: int) -> int:
     tied = {(one, other) for one, a, other, b in pairs if is_constrained_by(a, b)}
     following = {(x, y) for x, a, y, b in pairs for term in a.spec.required_pod_affinity if term_matches(a, term, b)}
     both_ways = grouped([*tied, *(each[::-1] for each in tied)])
-    groups = independent_groups(inputs.applied, inputs.topology, UserActions(), for_check=False)
+    groups = independent_groups(inputs.applied, inputs.topology, UserActions())
     indexed = [*pods][:4]  # a pod need not be in the index that is asked about it
     index = RuleIndex([pods[name] for name in indexed])
 

@@ -121,9 +121,7 @@ class AppliedCluster:
 
     @cached_property
     def _groups(self) -> Sequence[Group]:
-        return independent_groups(
-            self.applied, self.topology, UserActions(), for_proofs=False, one_way=True, for_check=False
-        )
+        return independent_groups(self.applied, self.topology, UserActions(), for_proofs=False, one_way=True)
 
     def _states_with(self, service: str) -> Sequence[Cluster]:
         """One deployed state of the group of a Service; none if the deployment does not end."""
