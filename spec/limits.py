@@ -245,8 +245,8 @@ class LimitKind(Enum):
     )
     FIXED_PODS = (
         Effect.WEAKENS,
-        "that the other pods of a dump may move to other nodes. Only a check of events counts them there.",
-        "the pods of {detail} never move in this check. To count them on the other nodes, too, use --event",
+        "that the other pods of a dump may move to other nodes. They stay in a system that Python code has changed.",
+        "the pods of {detail} never move in this check. To count them on the other nodes, too, prove the manifests",
     )
     NEW_NODE = (
         Effect.WEAKENS,
