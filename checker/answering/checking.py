@@ -2,8 +2,6 @@
 
 from __future__ import annotations
 
-import attrs
-
 from clusterproof.checker.answering.choice import procedure_for
 from clusterproof.checker.check.empty_proofs import without_empty_proofs
 from clusterproof.checker.reports.terminal.progress import ProgressLine
@@ -17,17 +15,14 @@ from clusterproof.checker.search.shared.machines import Machines
 
 def check_subject(
     subject: Subject, progress: ProgressLine, check: OneCheck | None = None, machines: Machines | None = None
-) -> tuple[CheckResult, Subject]:
-    """Check a subject. Return one verdict for each property and object, and the subject with updated facts."""
+) -> CheckResult:
+    """Check a subject, and return one verdict for each property and object."""
     check = check or OneCheck()
     if subject.is_idle:
         result = CheckResult(engine=subject.request.engine, timing=subject.system.timing)
     else:
-        contradictions, mistakes, request = subject.contradictions, subject.mistakes, subject.request
-        result, subject = procedure_for(subject.request).checked(subject, check, progress, machines)
+        result = procedure_for(subject.request).checked(subject, check, progress, machines)
         if subject.is_whole:
-            result = without_empty_proofs(result, subject.system, request.budgets)
-        result = with_contradictions(result, contradictions)
-        # A check by groups may prepare it again.
-        subject = attrs.evolve(subject, contradictions=contradictions, mistakes=mistakes)
-    return with_whole_bound(result, subject.max_seconds), subject
+            result = without_empty_proofs(result, subject.system, subject.request.budgets)
+        result = with_contradictions(result, subject.contradictions)
+    return with_whole_bound(result, subject.max_seconds)

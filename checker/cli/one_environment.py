@@ -79,7 +79,8 @@ class Prover:
                     raise UsageError(NO_CHECKPOINTS)
                 address = ray_address_of(options, is_cluster=is_cluster(request))
                 prepared = self._prepared(turn, request, progress)
-            result, subject, expected = _searched(prepared, check, options, address, progress)
+            result, expected = _searched(prepared, check, options, address, progress)
+        subject = prepared.subject
         fail_on: FailOn = "refuted" if subject.request.allow_undetermined else "undetermined"
         more = [] if options.part is None else ["--part", str(part_of(options))]
         more += (word for name in prepared.rows for word in ("--workload", name))
@@ -143,8 +144,8 @@ def _rows_of(subject: Subject) -> set[str]:
 
 def _searched(
     prepared: _Prepared, check: OneCheck, options: argparse.Namespace, address: str | None, progress: ProgressLine
-) -> tuple[CheckResult, Subject, ExpectedFindings]:
-    """The result with its fixes, the subject with its final facts, and all findings that fail no run."""
+) -> tuple[CheckResult, ExpectedFindings]:
+    """The result with its fixes, and all findings that fail no run."""
     subject, expected, earlier = prepared.subject, prepared.expected, prepared.earlier
     check = attrs.evolve(check, expects_findings=bool(expected.accepted or expected.earlier or earlier))
     if check.expects_findings:  # the first may be an expected one, which must not hide a new one
@@ -153,7 +154,7 @@ def _searched(
         check = attrs.evolve(check, ends_when_refuted=True)
     progress.shows_findings = not check.expects_findings
     with machines_at(None if subject.is_idle else address, progress.say) as machines:
-        result, subject = check_subject(subject, progress, check, machines)
+        result = check_subject(subject, progress, check, machines)
     if earlier is not None:
         known, uncompared = earlier.findings(result, check, progress)
         expected = attrs.evolve(expected, since=earlier.name, earlier=known, uncompared=uncompared)
@@ -165,7 +166,7 @@ def _searched(
         is_short, old = options.try_fixes == "auto", earlier.subject if earlier else None
         trials = Trials(first=result, subject=subject, check=check, progress=progress, is_short=is_short, earlier=old)
         result = with_trials(trials, expected)
-    return attrs.evolve(result, cells=(*result.cells, *prepared.unchanged)), subject, expected
+    return attrs.evolve(result, cells=(*result.cells, *prepared.unchanged)), expected
 
 
 def check_of(options: argparse.Namespace, asked: Request) -> OneCheck:

@@ -28,8 +28,8 @@ class Procedure(Protocol):
 
     def checked(
         self, subject: Subject, check: OneCheck, progress: ProgressLine, machines: Machines | None
-    ) -> tuple[CheckResult, Subject]:
-        """Search exhaustively. Return one verdict for each property and object, and the subject with updated facts."""
+    ) -> CheckResult:
+        """Search exhaustively, and return one verdict for each property and object."""
 
     def scopes(self, request: Request) -> list[Request]:
         """The requests that a random search draws from."""

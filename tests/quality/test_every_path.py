@@ -59,7 +59,7 @@ def is_found(defect, path, folder):
     source = source_of(defect.planted(system_from(**arguments, properties=sorted(names))))
     progress = ProgressLine(io.StringIO())
     if path in (CHECK, CHECK_EVENTS):
-        result, _ = check_subject(source.subject(source.preparation()), progress, OneCheck(stop_at_first=True))
+        result = check_subject(source.subject(source.preparation()), progress, OneCheck(stop_at_first=True))
     else:
         search = OneSearch(profile="ci", bounds=Bounds(seconds=SECONDS), seed=1, database=None, stop_at_first=True)
         subject = source.subject(attrs.evolve(source.preparation(), for_walks=True))

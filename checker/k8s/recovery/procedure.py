@@ -37,11 +37,11 @@ class EventProcedure(Procedure):
 
     def checked(
         self, subject: Subject, check: OneCheck, progress: ProgressLine, machines: Machines | None
-    ) -> tuple[CheckResult, Subject]:
+    ) -> CheckResult:
         """Simulate each event, and then search every order."""
         from clusterproof.checker.k8s.recovery.proving import check_events  # a random search does not need the engines
 
-        return _closed(subject, check_events(subject, check, progress, machines)), subject
+        return _closed(subject, check_events(subject, check, progress, machines))
 
     def scopes(self, request: Request) -> list[Request]:
         """A plan has one scope."""
