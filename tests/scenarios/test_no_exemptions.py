@@ -69,7 +69,11 @@ def begins_within(memory):
 TWINS = {
     "a tiny limit in a CronJob": ("tiny-limit", hourly(limited("512m")), hourly(limited("512Mi"))),
     "a tiny limit in a CronJob that runs": ("tiny-limit", hourly(limited("1")), hourly(limited("1"), suspend=True)),
-    "a tiny limit in an init container": ("tiny-limit", web(begins_within("512m")), web(begins_within("512Mi"))),
+    "a tiny limit in an init container": (
+        "tiny-limit",
+        job(pod=begins_within("512m")),
+        job(pod=begins_within("512Mi")),
+    ),
     "a closed port in a Job": ("closed-port", job(pod=waits_for("api", 8080)), job(pod=waits_for("api"))),
     "a closed port in a Job that has pods": (
         "closed-port",
