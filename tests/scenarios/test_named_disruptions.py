@@ -332,3 +332,14 @@ def test_a_fault_of_the_registry_needs_a_start(fault):
 
     assert (alone.code, with_event.code) == (3, 0)
     assert "--event container-crash" in alone.screen
+
+
+def test_a_cluster_in_python_says_where_its_workers_are_set():
+    """Its caveats advise --workers, so the refusal of that option says what to write."""
+    Path("app.yaml").write_text(builder.as_text(*WEB))
+    Path("fixed.py").write_text("from clusterproof.testing import *\nsystem = system_from(manifests='app.yaml')\n")
+
+    ran = run_command("prove", "fixed.py:system", "--workers=2")
+
+    assert ran.code == 2
+    assert "give system_from settings={'workers': '2'" in ran.err
