@@ -70,7 +70,8 @@ class Program:
         self.body = self._expanded(copy.deepcopy(source.body), (source,), ())
         if not self.labels:
             source.refuse(source.tree, "there is no label", 'await label("...") before each step')
-        self.idle_points = {*_first_points(self.body), *_first_points(_last_loop(self.body))}
+        loop = _last_loop(self.body)
+        self.idle_points = {*_first_points(self.body), *_first_points(loop), *_polling_points(loop)}
         """The points at which the process waits for work, and not in the middle of it."""
         self.call_field = ""
         """The field that tells the points of a label apart, if any label has several."""
@@ -188,7 +189,7 @@ def _last_loop(block: Block) -> Block:
     """The body of the loop with which a block ends, also inside a procedure; empty if it ends otherwise."""
     statements = [each for each in block if has(each, ast.Await)]
     match statements[-1:]:
-        case [ast.While(body=[only]) as loop] if label_of(only) and not is_endless(loop):  # it spins, and does no work
+        case [last] if _spins(last):
             return []
         case [ast.While(body=body) | ast.For(body=body)]:
             return body
@@ -197,6 +198,21 @@ def _last_loop(block: Block) -> Block:
         case [ast.If() | ast.Match() as branching]:
             return [ast.If(ast.Constant(True), _last_loop(each), []) for each in blocks_of(branching)]
     return []
+
+
+def _spins(statement: ast.stmt) -> bool:
+    """Whether it is a loop that does no work, and only waits for its condition to change."""
+    match statement:
+        case ast.While(body=[only]):
+            return bool(label_of(only)) and not is_endless(statement)
+    return False
+
+
+def _polling_points(loop: Block) -> Iterator[str]:
+    """The point of a spin right after the first label of a loop. It waits for work, as a `require` there does."""
+    match loop:
+        case [first, second, *_] if label_of(first) and _spins(second):
+            yield from _first_points([second])
 
 
 def _first_points(block: Block) -> Iterator[str]:

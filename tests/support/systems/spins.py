@@ -134,3 +134,17 @@ def spinning_producers():
             s.count -= 1
 
     return with_fault(system_of(producer, consumer), lambda s: consumer.restart(s, at="done"))
+
+
+def polling_workers():
+    """Two workers poll at the top of their loops, after they have done all the work."""
+
+    @process(ids=[0, 1])
+    async def worker(s: Shared, me: int) -> None:
+        while True:
+            await label("idle")
+            while s.count == 2:
+                await label("poll")
+            s.count += 1
+
+    return system_of(worker)
