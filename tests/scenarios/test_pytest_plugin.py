@@ -13,6 +13,8 @@ import pytest
 from support.harness.effort import only_if_full
 from support.kubernetes.check_files import CHECK_FILE, DEPLOYMENT, break_it, lay_out
 
+import clusterproof.checker.pytest_plugin.check_files  # noqa: F401  (pytester would unload it after the first test)
+
 pytestmark = pytest.mark.slow
 
 pytest_plugins = ["pytester"]
