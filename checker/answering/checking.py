@@ -23,6 +23,6 @@ def check_subject(
     else:
         result = procedure_for(subject.request).checked(subject, check, progress, machines)
         if subject.is_whole:
-            result = without_empty_proofs(result, subject.system, subject.request.budgets)
+            result = without_empty_proofs(result, subject.system, subject.request.budgets, named=subject.named)
         result = with_contradictions(result, subject.contradictions)
     return with_whole_bound(result, subject.max_seconds)

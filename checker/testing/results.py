@@ -43,7 +43,8 @@ def _also_for_events[**Arguments](search: Callable[Arguments, CheckResult]) -> C
             asked = cluster.request.budgets if (cluster := source_of(system)) else None
             options["is_whole"] = False  # it is judged below, with the budgets of the request
             result = complete.check_system(system, **options)
-            return _with_mistakes_of(system, without_empty_proofs(result, system, asked))
+            result = without_empty_proofs(result, system, asked, named=options.get("properties") or ())
+            return _with_mistakes_of(system, result)
         return _checked(source, options)
 
     return extended  # type: ignore[return-value]  # `wraps` gives it the signature

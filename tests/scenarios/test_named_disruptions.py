@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 import shlex
+from functools import partial
 from pathlib import Path
 
 import pytest
@@ -11,9 +12,9 @@ from support.kubernetes import builder
 from support.kubernetes.builder import apart, bare_pod, budget, node, requests, service, spread, workload
 from support.kubernetes.tight_clusters import pods_of
 
-from clusterproof import Component, always, claim, require, weak
+from clusterproof import Component, always, claim, evolve, require, weak
 from clusterproof.checker.explore.exploration import Exploration
-from clusterproof.testing import Cluster, NodeId, PropertyFailed, UsageError, check, system_from
+from clusterproof.testing import Cluster, NodeId, PropertyFailed, UsageError, check, explore, system_from
 
 pytestmark = [pytest.mark.slow, pytest.mark.usefixtures("in_empty_folder")]
 
@@ -323,6 +324,17 @@ def test_a_named_property_without_an_object_is_undetermined():
 
     assert ran.code == 3
     assert "UNDETERMINED for jobs-finish" in ran.screen
+
+
+@pytest.mark.parametrize("search", [check, partial(explore, seed=0, examples=2)])
+def test_a_changed_system_needs_an_object_for_a_named_property(search):
+    """It has no plan, and gets the same answer."""
+    both = ["replicas-converge", "jobs-finish"]
+    system = evolve(system_from(manifests=[*ALONE], faults={"crash-container": 1}, properties=both))
+
+    with pytest.raises(PropertyFailed, match="jobs-finish: UNDETERMINED: vacuous"):
+        search(system, properties=both)
+    search(system, properties=both[:1])
 
 
 @pytest.mark.parametrize("fault", ["stop-registry", "break-images"])
