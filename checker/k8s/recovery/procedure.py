@@ -6,7 +6,7 @@ from collections.abc import Sequence
 from typing import TYPE_CHECKING
 
 from clusterproof.checker.k8s.recovery.account.closing import with_closed_account
-from clusterproof.checker.k8s.recovery.impossible import with_what_runs_missed, without_empty_answers
+from clusterproof.checker.k8s.recovery.impossible import with_limits_of_plan, with_what_runs_missed
 from clusterproof.checker.k8s.recovery.mistakes import with_mistakes
 from clusterproof.checker.k8s.recovery.plan import EventPlan
 from clusterproof.checker.k8s.recovery.planning import events_subject
@@ -62,4 +62,4 @@ class EventProcedure(Procedure):
 
 def _closed(subject: Subject, result: CheckResult) -> CheckResult:
     """The result with a verdict on all that was asked, and that no search has answered."""
-    return without_empty_answers(subject, with_closed_account(EventPlan.of(subject), result))
+    return with_limits_of_plan(subject, with_closed_account(EventPlan.of(subject), result))
