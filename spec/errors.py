@@ -45,6 +45,10 @@ class ImpureError(SpecError):
     """A function depends on more than the state: equal states give different results."""
 
 
+class MeaninglessError(SpecError):
+    """A comparison or a name cannot mean what its author has intended."""
+
+
 class TimeIsRead(BaseException):
     """A function has read the time left on a timer while the clock jumps. The check starts again, with ticks."""
 
@@ -53,12 +57,6 @@ def impure(who: str, does: str = "gave another result the second time") -> Impur
     """The error for a function that depends on more than the state."""
     message = f"{who} {does}: it depends on more than the state.\n"
     return ImpureError(message + "  look for random numbers, the wall clock, globals, or the order of a set")
-
-
-def varying(who: str, does: str) -> SpecError:
-    """The refusal of a function that would do something else in another process, as for `choose` from a set."""
-    message = f"{who} {does}, which changes from run to run.\n"
-    return SpecError(message + "  write choose(sorted(...)) to try every option, or a Timer for time")
 
 
 class UnsupportedStep(str):

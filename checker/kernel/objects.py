@@ -204,8 +204,9 @@ class Entries(_Counting, Mapping[Any, Any]):
         self.owner.note_assignment(self, key, value, old)
 
     def __delitem__(self, key: Any) -> None:
+        self[key]  # raises the KeyError of a missing entry
         self.owner.is_changed = True
-        self.entries.pop(key, None)
+        del self.entries[key]
 
     def __copy__(self) -> Map[Any, Any]:
         return Table(self.ids, dict(self)) if self.is_table else Map(self)

@@ -362,6 +362,7 @@ class LiveTable(_Members, Table[Any, Any]):
         self._of.store(self._memory, self._cell(key), value)
 
     def __delitem__(self, key: Any) -> None:
+        self[key]  # raises the KeyError of a missing entry
         self[key] = None
 
     def add(self, value: Any, *, among: Iterable[Any] | None = None) -> Any:
