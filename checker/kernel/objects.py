@@ -227,10 +227,10 @@ class Entries(_Counting, Mapping[Any, Any]):
     def recompute(self, wanted: Callable[..., Any], /, *arguments: Any, among: Iterable[Any] | None = None) -> None:
         """Set each entry to the result of a function, or delete it if that is None."""
         for key in self.ids if among is None else among:
-            if (value := wanted(key, *arguments)) is None:
-                del self[key]
-            else:
+            if (value := wanted(key, *arguments)) is not None:
                 self[key] = value
+            elif key in self:
+                del self[key]
 
 
 class Members(_Counting, SetMethods[Any], AbstractSet[Any]):

@@ -2,9 +2,9 @@
 
 from __future__ import annotations
 
-from collections.abc import Callable, Iterable
+from collections.abc import Callable, Container, Sequence
 from functools import cached_property
-from typing import Any
+from typing import Any, Protocol
 
 from clusterproof.data_classes import define
 from clusterproof.errors import SpecError
@@ -19,45 +19,53 @@ _BEYOND = (1, 2, 3, 4, 10**6)
 """The amounts that are added to a ceiling: a few for `==` and `%`, and one that passes every threshold."""
 
 
+class Result(Protocol):
+    """The evaluation of an action or of a property."""
+
+    @property
+    def reads(self) -> tuple[int, ...]:
+        """The slots that it has read. Those after a step are numbered after those before it."""
+
+    def effect(self, without: Container[int] = (), /) -> object:
+        """What other numbers must not change."""
+
+
+type Evaluate = Callable[..., Result]
+
+
 @define(eq=False, slots=False)
 class OtherNumbers:
-    """The tests for one schema. Each gets a function that evaluates, and returns what must stay the same."""
+    """The tests for one schema. Each raises SpecError. evaluate: takes the rows, which are one or two."""
 
     schema: Schema
 
     @cached_property
-    def ceilings(self) -> dict[int, int]:
+    def _ceilings(self) -> dict[int, int]:
         """The last number of each slot at which a model stops counting."""
-        shapes = () if self.schema.is_own else [*self.schema.root.walk()]
+        shapes = [*self.schema.root.walk()]
         return {e.children[name].slot: last for (cls, name), last in CEILINGS.items() for e in shapes if e.cls is cls}
 
-    def refuse_uncounted(
-        self, function: Callable[..., Any], who: str, reads: Iterable[int], rows: str, effect: Callable[[str], object]
-    ) -> None:
-        """Raise SpecError if a number beyond a ceiling has another effect. rows: one, or both of a step."""
-        schema, ceilings, width = self.schema, self.ceilings, len(self.schema.slots)
-        counts = {place: place % width for place in reads if place % width in ceilings}
-        full = {
-            place: slot
-            for place, slot in counts.items()
-            if schema.value_at(rows[place - slot :], slot) == ceilings[slot]
-        }
-        if not full:
-            return
-        expected = effect(rows)
-        for more in _BEYOND:
-            larger = tuple((place, schema.encode(slot, ceilings[slot] + more)) for place, slot in full.items())
-            if effect(patch(rows, larger)) != expected:
-                slot = min(full.values())
-                path, last = schema.slots[slot].path, ceilings[slot]
+    def refuse_uncounted(self, function: Any, who: str, found: Result, evaluate: Evaluate, rows: Sequence[str]) -> None:
+        """Try numbers beyond each ceiling that a function has read."""
+        schema, ceilings = self.schema, self._ceilings
+        places = (divmod(each, len(schema.slots)) for each in found.reads)
+        full = [
+            (n, slot) for n, slot in places if slot in ceilings and schema.value_at(rows[n], slot) == ceilings[slot]
+        ]
+        for more in _BEYOND if full else ():
+            larger = [*rows]
+            for n, slot in full:
+                larger[n] = patch(larger[n], ((slot, schema.encode(slot, ceilings[slot] + more)),))
+            if evaluate(*larger).effect(ceilings) != found.effect(ceilings):
+                path, last = schema.slots[full[0][1]].path, ceilings[full[0][1]]
                 message = f"{who} would differ if {path} passed {last}, where the model stops counting.\n"
                 line = line_naming(function, path.rpartition(".")[2])
                 raise SpecError(f"{message}  compare it with at most {last - 1}{at(line)}")
 
-    def refuse_digits(self, who: str, expected: object, effect: Callable[[], object]) -> None:
-        """Raise SpecError if other serial numbers in the same order have another effect."""
+    def refuse_digits(self, who: str, found: Result, evaluate: Evaluate, rows: Sequence[str]) -> None:
+        """Try other serial numbers in the same order."""
         with self.schema.other_serials():
-            found = effect()
-        if found != expected:
+            other = evaluate(*rows)
+        if other.effect() != found.effect():
             message = f"{who} uses the digits of a serial number, but only its order is known.\n"
             raise SpecError(message + "  store the number itself in a HeldSerial, and compare the numbers")
