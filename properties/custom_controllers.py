@@ -16,7 +16,7 @@ from clusterproof.models.kubernetes.components import apiserver
 from clusterproof.models.kubernetes.components.container_runtime import runs
 from clusterproof.models.kubernetes.state import Cluster, Pod
 from clusterproof.models.kubernetes.state.names import CustomObjectId, PodId
-from clusterproof.runtime.external_inputs import calls_user_code
+from clusterproof.runtime.built_in import calls_user_code
 
 _PODS = "exactly the pods that the object asks for are there"
 

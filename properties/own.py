@@ -30,7 +30,7 @@ from clusterproof.models.kubernetes.state.names import (
     WorkloadId,
 )
 from clusterproof.models.kubernetes.state.scope import ClusterScope
-from clusterproof.runtime.external_inputs import calls_user_code
+from clusterproof.runtime.built_in import calls_user_code
 from clusterproof.signatures import annotations_of, signature_of
 
 _WORKLOAD = "__clusterproof_workload__"

@@ -19,7 +19,7 @@ from typing import Any, NoReturn
 
 from clusterproof.data_classes import frozen
 from clusterproof.errors import SpecError
-from clusterproof.runtime.external_inputs import is_built_in
+from clusterproof.runtime.built_in import is_built_in
 from clusterproof.runtime.folds import Fold, FoldPart, code_key
 from clusterproof.runtime.newer_python import LAZY_IMPORT
 from clusterproof.runtime.ordered_sets import has_no_order

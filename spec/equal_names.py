@@ -8,7 +8,7 @@ from typing import Any, Self, cast
 
 from clusterproof.claims import Property
 from clusterproof.components import Action
-from clusterproof.runtime.external_inputs import is_built_in
+from clusterproof.runtime.built_in import is_built_in
 
 _MARK = "ignores_names"
 

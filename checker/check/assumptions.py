@@ -10,8 +10,9 @@ from clusterproof.assumption_kinds import BudgetAssumption
 from clusterproof.checker.check.finer_clocks import has_own_slow_step
 from clusterproof.checker.search.shared.answers import has_clock
 from clusterproof.checker.search.shared.marks import marks_named_by
+from clusterproof.runtime.built_in import is_built_in
 from clusterproof.runtime.compiled import Compiled
-from clusterproof.runtime.external_inputs import is_built_in, purity_assumptions
+from clusterproof.runtime.surroundings import purity_assumptions
 from clusterproof.runtime.user_code import user_functions
 from clusterproof.system import System
 from clusterproof.wording import dashed

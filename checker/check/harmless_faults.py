@@ -16,8 +16,8 @@ from clusterproof.checker.interrupts import immediate_interrupts
 from clusterproof.checker.results.result import CheckResult
 from clusterproof.checker.search.shared.memo import remember
 from clusterproof.processes.states import processes_in
+from clusterproof.runtime.built_in import is_built_in
 from clusterproof.runtime.compiled import Compiled
-from clusterproof.runtime.external_inputs import is_built_in
 from clusterproof.runtime.instances import Instance
 from clusterproof.runtime.single_steps import has_to_wait
 

@@ -12,8 +12,8 @@ from clusterproof.checker.interrupts import deferred_interrupts
 from clusterproof.checker.search.shared.memo import Memo, remember
 from clusterproof.checker.search.shared.monitor import NO_DEADLOCK
 from clusterproof.data_classes import define
+from clusterproof.runtime.built_in import is_built_in
 from clusterproof.runtime.compiled import Compiled
-from clusterproof.runtime.external_inputs import is_built_in
 from clusterproof.runtime.instances import PropertyInstance
 from clusterproof.runtime.user_code import user_functions
 

@@ -10,7 +10,7 @@ from typing import Any, get_args
 
 from clusterproof import claims
 from clusterproof.components import Component
-from clusterproof.runtime.external_inputs import BUILT_IN
+from clusterproof.runtime.built_in import BUILT_IN
 from clusterproof.system import System
 
 _DECORATORS = [getattr(claims, kind) for kind in get_args(claims.Kind) if hasattr(claims, kind)]

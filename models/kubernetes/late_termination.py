@@ -31,7 +31,7 @@ from clusterproof.models.kubernetes.couplings import couplings, parts_of_shared_
 from clusterproof.models.kubernetes.decisions.taint_eviction import get_no_execute_taints
 from clusterproof.models.kubernetes.state import Cluster, ConditionStatus, ContainerState, Machine, StaticPod
 from clusterproof.models.kubernetes.state.scope import ClusterScope
-from clusterproof.runtime.external_inputs import is_built_in
+from clusterproof.runtime.built_in import is_built_in
 from clusterproof.system import LastInProofs
 
 TERMINATION = (kubelet.hear_deletion, kubelet.stop_container, kubelet.report_status, kubelet.finish_deletion)

@@ -12,7 +12,7 @@ from typing import Any
 from clusterproof.processes.live_variables import assigned_in
 from clusterproof.processes.source import Source
 from clusterproof.processes.syntax import COMPREHENSIONS
-from clusterproof.runtime.external_inputs import is_built_in
+from clusterproof.runtime.built_in import is_built_in
 from clusterproof.runtime.rewriting import cells_of, globals_of
 
 

@@ -14,7 +14,7 @@ from attrs import field
 from clusterproof.data_classes import define
 from clusterproof.declared_action import DeclaredAction
 from clusterproof.errors import SpecError
-from clusterproof.runtime.external_inputs import is_built_in
+from clusterproof.runtime.built_in import is_built_in
 from clusterproof.runtime.schema import Schema
 from clusterproof.runtime.shapes import Shape
 

@@ -11,8 +11,7 @@ from attrs import Factory
 
 from clusterproof.data_classes import define
 from clusterproof.errors import SpecError
-from clusterproof.runtime.external_inputs import CONTAINERS
-from clusterproof.runtime.records import contents_of, everything_in, is_ordinary
+from clusterproof.runtime.records import CONTAINERS, contents_of, everything_in, is_ordinary
 from clusterproof.runtime.source_lines import at, first_line
 
 

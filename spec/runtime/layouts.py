@@ -6,8 +6,8 @@ from collections.abc import Hashable, Iterator
 from typing import Any
 
 from clusterproof.containers import Map, SetOf, Table
+from clusterproof.runtime.built_in import is_built_in
 from clusterproof.runtime.declared_types import DeclaredTypes
-from clusterproof.runtime.external_inputs import is_built_in
 from clusterproof.runtime.records import identity_of, parts_of
 from clusterproof.runtime.schema import Schema
 from clusterproof.state_class import is_state_class

@@ -186,4 +186,6 @@ def _definition(function: FunctionType) -> ast.FunctionDef | None:
     first = parsed(function)
     if not isinstance(first, ast.FunctionDef) or "__class__" in function.__code__.co_freevars:
         return None
+    if "@pytest_ar" in names_in(function.__code__):  # pytest has rewritten an `assert`, which keeps its meaning
+        return first
     return first if _are_alike(compiled_like(copy.deepcopy(first), function), function.__code__) else None

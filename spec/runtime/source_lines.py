@@ -13,7 +13,7 @@ from functools import cache, lru_cache
 from itertools import islice
 from types import CodeType, FrameType
 
-from clusterproof.runtime.external_inputs import BUILT_IN
+from clusterproof.runtime.built_in import BUILT_IN
 from clusterproof.runtime.inlined_lines import file_and_line
 
 _ENTRY = "clusterproof.runtime.evaluation"

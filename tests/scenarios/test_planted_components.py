@@ -15,7 +15,7 @@ from clusterproof import Bounds, SpecError, System, choose, require
 from clusterproof.checker.results.reductions import Reduction
 from clusterproof.checker.testing.failures import ONE_EVENT_AT_A_TIME
 from clusterproof.models import philosophers
-from clusterproof.runtime.external_inputs import is_built_in
+from clusterproof.runtime.built_in import is_built_in
 from clusterproof.testing import (
     Cluster,
     NodeId,

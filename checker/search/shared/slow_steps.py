@@ -18,9 +18,9 @@ from clusterproof.checker.search.shared.memo import remember
 from clusterproof.data_classes import define
 from clusterproof.errors import UserCodeError
 from clusterproof.fairness import Fairness
+from clusterproof.runtime.built_in import is_built_in
 from clusterproof.runtime.clock import seconds_left
 from clusterproof.runtime.compiled import Compiled
-from clusterproof.runtime.external_inputs import is_built_in
 from clusterproof.runtime.instances import Steps
 
 MAX_URGENT_STATES = 2_000

@@ -9,7 +9,7 @@ from clusterproof.checker.search.simulator.memory import Cell
 from clusterproof.checker.search.simulator.tasks import Task
 from clusterproof.components import Action
 from clusterproof.data_classes import frozen
-from clusterproof.runtime.external_inputs import is_built_in
+from clusterproof.runtime.built_in import is_built_in
 
 Picks = tuple[int, ...]
 """The index of the option that each choice of a step takes."""

@@ -17,8 +17,8 @@ from clusterproof.claims import RESPONSES, Kind, StepInfo
 from clusterproof.data_classes import define, frozen
 from clusterproof.errors import ImpureError, UserCodeError
 from clusterproof.groups import grouped
+from clusterproof.runtime.built_in import is_built_in
 from clusterproof.runtime.evaluation import Judgement
-from clusterproof.runtime.external_inputs import is_built_in
 from clusterproof.runtime.instances import PropertyInstance, Step
 
 _NO_INSTANCES: set[int] = set()

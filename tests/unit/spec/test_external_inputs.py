@@ -13,7 +13,7 @@ from typing import Any
 
 import pytest
 
-from clusterproof.runtime.external_inputs import ExternalInputs, external_inputs_of, purity_assumptions
+from clusterproof.runtime.built_in import ExternalInputs, external_inputs_of, purity_assumptions
 
 DICE = random.Random(0)
 KNOWN: dict[int, int] = {}

@@ -17,8 +17,8 @@ from support.systems.language import HOUSE, A, B, C, House, Lamp, explore, footp
 from clusterproof import Claims, HeldSerial, Serial, SpecError, Timer, always, choose, claim, fresh, require, state
 from clusterproof.checker.testing import replay
 from clusterproof.errors import UserCodeError
+from clusterproof.runtime.built_in import external_inputs_of
 from clusterproof.runtime.compiled import Compiled
-from clusterproof.runtime.external_inputs import external_inputs_of
 from clusterproof.runtime.ordered_sets import OrderedSet
 from clusterproof.runtime.records import identity_of
 

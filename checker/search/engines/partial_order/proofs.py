@@ -25,8 +25,8 @@ from clusterproof.claims import RESPONSES, Property
 from clusterproof.components import Action
 from clusterproof.data_classes import define
 from clusterproof.errors import ImpureError, SpecError, UserCodeError
+from clusterproof.runtime.built_in import is_built_in
 from clusterproof.runtime.compiled import Compiled
-from clusterproof.runtime.external_inputs import is_built_in
 from clusterproof.runtime.instances import Instance, PropertyInstance
 from clusterproof.runtime.schema import patch
 from clusterproof.wording import dashed
