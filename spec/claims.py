@@ -8,7 +8,7 @@ from collections.abc import Callable, Iterator, Sequence
 from types import FunctionType
 from typing import Any, Concatenate, Generic, Literal, TypeVar, overload
 
-from attrs import field
+from attrs import evolve, field
 
 from clusterproof.data_classes import define, frozen
 from clusterproof.docstrings import show_docstrings
@@ -48,6 +48,12 @@ class Claim:
 
 Claims = Iterator[Claim]
 """The return type of a property function. Yield each claim by itself, and those of a helper with `yield from`."""
+
+
+def numbered(goal: Claim, texts: dict[str, int]) -> Claim:
+    """Give a goal a text of its own, because engines tell goals apart by it. texts: counts the earlier goals."""
+    number = texts[goal.says] = texts.get(goal.says, 0) + 1
+    return goal if number == 1 else evolve(goal, says=f"{goal.says} #{number}")
 
 
 def claim(holds: bool, says: str, /, *about: object) -> Claim:

@@ -45,8 +45,8 @@ class ImpureError(SpecError):
     """A function depends on more than the state: equal states give different results."""
 
 
-class MeaninglessError(SpecError):
-    """A comparison or a name cannot mean what its author has intended."""
+class UncheckableError(SpecError):
+    """Code cannot mean in a check what it means in plain Python, whichever way the check runs it."""
 
 
 class TimeIsRead(BaseException):

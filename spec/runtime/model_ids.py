@@ -13,7 +13,7 @@ from string import digits
 from typing import Any
 
 from clusterproof.data_classes import define, frozen
-from clusterproof.errors import MeaninglessError
+from clusterproof.errors import UncheckableError
 from clusterproof.groups import grouped
 from clusterproof.runtime.declared_types import texts_in
 from clusterproof.runtime.records import own_fields
@@ -53,7 +53,7 @@ class ModelIds:
         return {**grouped(pairs)}
 
     def refuse_compared(self, one: str, others: Collection[str]) -> None:
-        """Raise MeaninglessError if an id is looked for among texts that cannot be what their author means."""
+        """Raise UncheckableError if an id is looked for among texts that cannot be what their author means."""
         for ids, kind in self._types_of(one):
             missing = sorted(each for each in others if each not in ids)
             if kind.mistaken_for:
@@ -62,7 +62,7 @@ class ModelIds:
                 missing = [e for e in missing if any(e.rstrip(digits) == known.rstrip(digits) for known in ids)]
             if missing:
                 problem = f"the {kind.noun} {one} is compared with {missing[0]!r}, but there are only {listed(ids)}"
-                raise MeaninglessError(f"{problem}.\n  {kind.advice}")
+                raise UncheckableError(f"{problem}.\n  {kind.advice}")
 
     def refuse_looked_up(self, text: str, members: Sequence[Any]) -> None:
         """The same for a text that is looked for among ids."""
@@ -70,19 +70,19 @@ class ModelIds:
             self.refuse_compared(min(members), [text])
 
     def refuse_matched(self, one: str, method: str, parts: tuple[Any, ...]) -> None:
-        """Raise MeaninglessError if `startswith` or `endswith` is false for all ids of that type."""
+        """Raise UncheckableError if `startswith` or `endswith` is false for all ids of that type."""
         for ids, kind in self._types_of(one):
             if not (kind.mistaken_for or any(getattr(each, method)(*parts) for each in ids)):
                 problem = f"no {kind.noun} has a name that matches {parts[0]!r}; there are only {listed(ids)}"
-                raise MeaninglessError(f"{problem}.\n  {kind.advice}")
+                raise UncheckableError(f"{problem}.\n  {kind.advice}")
 
     def refuse_stored(self, slot: Slot, value: Any, line: str) -> None:
-        """Raise MeaninglessError if a text stands where the type of a field wants an id."""
+        """Raise UncheckableError if a text stands where the type of a field wants an id."""
         for text, wanted in texts_in(value, slot.hint):
             kind, ids = ID_TYPES.get(wanted), self._universes.get(wanted, ())
             if kind and ids and not kind.mistaken_for and text not in ids:
                 problem = f"{slot.path} gets {text!r} for a {kind.noun}, but there are only {listed(ids)}"
-                raise MeaninglessError(f"{problem}.\n  {kind.advice}{at(line)}")
+                raise UncheckableError(f"{problem}.\n  {kind.advice}{at(line)}")
 
     def _is_mistaken(self, text: str, kind: IdType) -> bool:
         """Whether a text names an object of another type, as `web` and `Deployment/web` do."""

@@ -77,6 +77,7 @@ def test_what_fits_is_no_warning(check):
     def act(s: Any) -> None:
         s.share, s.count, s.pair = 1, None, (A, 1)
         s.count = 1
+        s.notes[A] = Note()
         del s.notes[A]
 
     assert check(system_of(act, start=Desk())).warnings == ()

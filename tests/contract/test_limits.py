@@ -205,6 +205,7 @@ def test_an_exception_needs_no_property_to_be_seen(check):
     assert check(numbers(only=[count]), bounds=Bounds(states=10)).properties == ()
 
 
+@pytest.mark.usefixtures("with_side_effects")
 def test_impure_actions_are_errors(check):
     """An impure action is an error, which is found by calling every function twice."""
     result = check(numbers(small, only=[remember]), verify=10)

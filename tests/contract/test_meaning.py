@@ -111,6 +111,7 @@ def with_quota(s: Desk, role: Role) -> None:
 
 
 def replace(s: Desk) -> None:
+    require(s.text in s.notes)
     del s.notes[s.text]
     s.bad = s.notes.add(Note()) == "a" and s.text == "a"
     s.notes = Table(("a", "b"))
@@ -305,16 +306,17 @@ def test_no_obligation_is_lost(search: Any) -> None:
 
 HELPERS = {
     "the order of a set": "return next(iter(itertools.islice({'a', 'b', 'c'}, 1)))",
-    "the clock": "return str(datetime.datetime.now().year)",
-    "the hash of a text": "return str(hash('a') % 1000)",
-    "calls random.random": "return 'rare' if random.random() < 1e-9 else 'usual'",
-    "": "began = time.perf_counter(); return min({'a', 'b'}) if time.perf_counter() >= began else ''",
+    "datetime.now": "return str(datetime.datetime.now().year)",
+    "result of hash": "return str(hash('a') % 1000)",
+    "random.random": "return 'rare' if random.random() < 1e-9 else 'usual'",
+    "perf_counter": "began = time.perf_counter(); return 'a' if time.perf_counter() >= began else ''",
+    "": "return min({'a', 'b'})",
 }
 
 
 @pytest.mark.parametrize("cause", HELPERS)
 def test_impurity_is_found_in_any_file(cause: str, tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> None:
-    """A method in another file is refused if its result depends on the process or the clock, and only then."""
+    """A method in another file is refused if it reads the clock or depends on the process, and only then."""
     name = f"helpers_{list(HELPERS).index(cause)}"
     source = f"""
         import datetime, itertools, random, time

@@ -8,7 +8,20 @@ from typing import NewType
 
 import pytest
 
-from clusterproof import Action, Claims, Component, Map, Property, SetOf, System, always, claim, require, state
+from clusterproof import (
+    Action,
+    Claims,
+    Component,
+    Map,
+    Property,
+    SetOf,
+    SpecError,
+    System,
+    always,
+    claim,
+    require,
+    state,
+)
 from clusterproof.checker.results.verdict import Verdict
 
 Shelf = NewType("Shelf", str)
@@ -84,17 +97,17 @@ def never_dusted(library: Library) -> Claims:
     yield claim(time.time() > 0 or not library.dusted, "nothing is dusted")
 
 
-def test_what_depends_on_more_than_the_state_is_an_error(check):
-    """A function that uses random numbers, global variables or a clock is always an ERROR, which names the function."""
+def test_what_depends_on_more_than_the_state_is_refused(check):
+    """A function that uses random numbers, global variables or a clock is refused by its name."""
     empty = Library(books=Map(dict.fromkeys(SHELVES, SetOf([Book("red"), Book("blue")]))), dusted=SetOf(SHELVES))
 
     def reason(action: Action[...], prop: Property[Library]) -> str:
         others = {each: 0 for each in (*librarian.actions, *stranger.actions) if each is not action}
         system = System(empty, components=[librarian, stranger], properties=[prop], budgets=others)
-        (found,) = check(system).properties
-        assert found.verdict is Verdict.ERROR
-        return found.reason
+        with pytest.raises(SpecError) as refusal:
+            check(system)
+        return str(refusal.value)
 
-    assert "stranger.lend(low) calls random.choice" in reason(lend, few_are_dusted)
-    assert "stranger.count_loans(low) gave another result the second time" in reason(count_loans, few_are_dusted)
-    assert "never-dusted calls time.time" in reason(place, never_dusted)
+    assert "stranger.lend(low): the result of random.choice()" in reason(lend, few_are_dusted)
+    assert "stranger.count_loans(low) changes LENT" in reason(count_loans, few_are_dusted)
+    assert "never-dusted: the result of time()" in reason(place, never_dusted)

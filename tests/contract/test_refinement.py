@@ -135,6 +135,7 @@ def test_an_abstract_pool_that_runs_out_proves_nothing(check):
         check(implements(minutes(), abstract, as_guests))
 
 
+@pytest.mark.usefixtures("with_side_effects")
 def test_an_impure_mapping_is_refused():
     """The mapping is the user's code, so it is an error if it gives another state the second time."""
     calls = itertools.count()
@@ -152,5 +153,5 @@ def test_a_mapping_may_not_read_the_clock():
     def by_the_clock(s: Minutes) -> Hours:
         return Hours(hour=s.hour if time.time() else 0)
 
-    with pytest.raises(ImpureError, match=r"by_the_clock calls time\.time"):
+    with pytest.raises(SpecError, match=r"the result of time\(\) changes"):
         implements(minutes(), hours(), by_the_clock)

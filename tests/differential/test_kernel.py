@@ -28,7 +28,8 @@ from clusterproof.runtime.compiled import Compiled
 @pytest.fixture(autouse=True)
 def _without_purity_check(monkeypatch: pytest.MonkeyPatch) -> None:
     """The random functions are pure, and repeating their calls would take most of the time."""
-    monkeypatch.setattr("clusterproof.runtime.purity_check.MAX_VARIED", 0)
+    monkeypatch.setattr("clusterproof.runtime.purity_check.MAX_REPEATED", 0)
+    monkeypatch.setattr("clusterproof.runtime.purity_check.variations_of", lambda _: ())
 
 
 def row_of(compiled: Compiled, state: State) -> str:

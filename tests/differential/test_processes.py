@@ -186,7 +186,7 @@ def compare_one_run(module: Any, made: Any, draw: random.Random) -> None:
 @pytest.mark.parametrize("seed", seeds(60))
 def test_steps_are_those_of_the_coroutine(tmp_path: Path, monkeypatch: pytest.MonkeyPatch, seed: int) -> None:
     """Two processes stand at the same labels as their coroutines, wait where these do, and leave the same state."""
-    monkeypatch.setattr("clusterproof.runtime.purity_check.MAX_VARIED", 0)  # it would repeat every step
+    monkeypatch.setattr("clusterproof.runtime.purity_check.MAX_REPEATED", 0)  # it would repeat every step
     module = Program(seed).module(tmp_path, procedures=seed % 3)
     made = process(ids=IDS)(module.p)
 

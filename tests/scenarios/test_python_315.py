@@ -70,7 +70,7 @@ def test_a_random_number_is_noticed(above, step):
     done = checked(step, above=above)
 
     assert done.code in (2, 4)
-    assert "calls random.random" in done.said
+    assert "the result of random.random() changes" in done.said
 
 
 def test_an_import_that_is_not_reached_may_be_missing():

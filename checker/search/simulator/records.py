@@ -9,6 +9,7 @@ from clusterproof.checker.search.simulator.memory import Cell
 from clusterproof.checker.search.simulator.tasks import Task
 from clusterproof.components import Action
 from clusterproof.data_classes import frozen
+from clusterproof.errors import UncheckableError
 from clusterproof.runtime.built_in import is_built_in
 
 Picks = tuple[int, ...]
@@ -36,7 +37,7 @@ def raise_from(action: Action[Any], state: object, error: Exception) -> NoReturn
 
     A check then meets the error again on rows, and reports it with its line.
     """
-    if is_built_in(action.function) or not is_built_in(state.__class__):
+    if is_built_in(action.function) or not is_built_in(state.__class__) or isinstance(error, UncheckableError):
         raise error
     raise OwnActionError(f"{action} raises {type(error).__name__}: {error}") from error
 

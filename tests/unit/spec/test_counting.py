@@ -317,6 +317,7 @@ def test_a_map_of_states():
     assert lamps.count(lambda _, lamp: lamp.size == 2, Lamp(size=2)) == 2
 
 
+@pytest.mark.usefixtures("with_side_effects")
 def test_collections_that_are_written_alike():
     """What was counted in one set is not taken for another one whose id looks the same."""
     boxes = Boxes(boxes=Map({1: SetOf(["ball"], ["ball"]), "1": SetOf(["ball"])}))

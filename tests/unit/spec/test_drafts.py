@@ -108,7 +108,7 @@ def test_what_was_written_is_read_back_and_is_no_read():
 
     found = footprint(act)
 
-    assert found.reads == ["lamps[b]"]
+    assert found.reads == ["lamps[a]", "lamps[b]"]  # `del` asks whether its object exists
     assert found.writes["lamps[c].size"] == 9
 
 
@@ -136,6 +136,7 @@ def test_absent_objects_have_one_encoding():
         c.lamps[A].size = 3
 
     def drop(c: House) -> None:
+        require(A in c.lamps)
         del c.lamps[A]
 
     def replace(c: House) -> None:
@@ -162,17 +163,21 @@ def test_a_deleted_object_lives_on_outside_the_state():
     assert (writes["hall.size"], writes["lamps[b]"], writes["lamps[b].size"]) == (3, False, None)
 
 
-def test_deleting_what_is_absent_changes_nothing():
-    """Deleting a missing object changes nothing."""
+def test_deleting_what_is_absent_raises_as_for_a_dict():
+    """The error is a KeyError, which an action may catch."""
 
     def act(c: House) -> None:
         del c.lamps[C]
 
-    steps = Compiled(system_of(act)).steps
-    (row,) = Compiled(system_of(act)).initial_rows()
+    def catches(c: House) -> None:
+        try:
+            act(c)
+        except KeyError:
+            c.hall.size = 7
 
-    assert steps(row).steps == []
-    assert steps(row).stuttering == 1
+    with pytest.raises(SpecError, match=r"lamps\[c\] does not exist"):
+        footprint(act)
+    assert footprint(catches).writes == {"hall.size": 7}
 
 
 @state

@@ -136,7 +136,7 @@ RECORDED: dict[str, tuple[Callable[[Any], object], list[str]]] = {
     "a thread": (lambda c: in_a_thread(lambda: c.hall.size), ["hall.size"]),
     "another context": (lambda c: contextvars.Context().run(lambda: c.hall.size), ["hall.size"]),
     "an event loop": (lambda c: asyncio.run(later(lambda: c.hall.size)), ["hall.size"]),
-    "a generator, not begun": (lambda c: iter(suspended(c)), []),
+    "a generator, not begun": (lambda c: bool(iter(suspended(c))), []),
     "a generator, suspended": (lambda c: next(suspended(c)), ["hall.size"]),
     "a cache inside": (lambda c: [functools.cache(lambda i: c.rooms[i])(A) for _ in range(2)], ROOMS[:1]),
 }  # fmt: skip
@@ -245,6 +245,7 @@ def with_a_default(c: House, kept: list[Any] = KEPT) -> int:
 
 
 @pytest.mark.parametrize("look", [with_a_kept_view, with_a_kept_closure, with_a_kept_generator, with_a_default])
+@pytest.mark.usefixtures("with_side_effects")
 def test_what_was_kept_reads_the_state_of_today(look: Callable[[Any], int]):
     """A view, closure or generator from an earlier evaluation reads the current state, and is recorded."""
     KEPT.clear()
@@ -289,13 +290,15 @@ REMEMBERED: contextvars.ContextVar[tuple[int, ...]] = contextvars.ContextVar("re
 @pytest.fixture
 def called_once(monkeypatch: pytest.MonkeyPatch) -> None:
     """Switch off the early check that calls functions twice, which would find most of these first."""
-    monkeypatch.setattr("clusterproof.runtime.purity_check.MAX_VARIED", 0)
+    monkeypatch.setattr("clusterproof.runtime.purity_check.variations_of", lambda _: ())
+    monkeypatch.setattr("clusterproof.runtime.purity_check.MAX_REPEATED", 0)
 
 
 @pytest.mark.parametrize(
     "look", [with_a_cached_method, with_a_value_in_a_global, with_a_value_in_the_class, with_a_value_in_a_context]
 )
 @pytest.mark.usefixtures("called_once")
+@pytest.mark.usefixtures("with_side_effects")
 def test_a_value_that_was_kept_is_found_out(look: Callable[[Any], object]):
     """A function that remembers a value and so reads less the second time is
     impure, and its result is not remembered.
@@ -318,6 +321,7 @@ def test_a_value_that_was_kept_is_found_out(look: Callable[[Any], object]):
 
 
 @pytest.mark.usefixtures("called_once")
+@pytest.mark.usefixtures("with_side_effects")
 def test_a_property_that_remembers_is_found_out():
     """A property that reads nothing the second time is impure."""
     SEEN.clear()

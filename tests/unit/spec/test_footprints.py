@@ -163,6 +163,7 @@ def test_views_refuse_hashing(way: str):
         reads(REFUSED[way])
 
 
+@pytest.mark.usefixtures("with_side_effects")
 def test_a_view_in_a_global_cannot_be_read_outside():
     """Reading a stored view outside of an evaluation is an error."""
     OUTSIDE.clear()
@@ -303,11 +304,11 @@ def grow(c: House) -> None:
     c.hall.size = 9
 
 
+@pytest.mark.usefixtures("with_side_effects")
 def test_reads_that_depend_on_a_global_are_found_out(monkeypatch: pytest.MonkeyPatch):
     """A function that reads another slot in an equal state is impure, and refused."""
-    monkeypatch.setattr(
-        "clusterproof.runtime.purity_check.MAX_VARIED", 0
-    )  # calling functions twice would find it earlier
+    monkeypatch.setattr("clusterproof.runtime.purity_check.MAX_REPEATED", 0)  # repeated calls would find it earlier
+    monkeypatch.setattr("clusterproof.runtime.purity_check.variations_of", lambda _: ())
     CALLS.clear()
     compiled = Compiled(system_of(grow, look_elsewhere))
     memo = Memo(compiled)

@@ -97,6 +97,7 @@ def received(kind: Any, engine: str, **faults: Any) -> set[tuple[int, ...]]:
         ("fifo", {"duplicate": 1, "lose": 1}, {(1, 2, 2), (1, 1, 2), (2, 2, 2)}),
     ],
 )
+@pytest.mark.usefixtures("with_side_effects")
 def test_what_arrives(kind, faults, expected, engine):
     """Each kind of network delivers only in its possible orders, and faults change these within their budgets."""
     assert received(kind, engine, **faults) == expected

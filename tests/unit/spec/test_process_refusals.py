@@ -41,7 +41,7 @@ REFUSED = [
     (A + "while True:\n    s.x = 1", "forever", 1),
     (A + "while True:\n    if s.x: await label('b')", "forever", 1),
     (A + "y = 0\nwhile not y:\n    y = s.x", "10,000 times", 2),
-    ("y: float = random.random()\n" + A + "s.x = y", "random.random is called", -1),
+    ("y: float = random.random()\n" + A + "s.x = y", "only gives its variables fixed values", 0),
     ("y = 1\n" + A + "s.x = y", "needs a type", 0),
     ("y: int = 1\n" + A + "y: str = ''", "two types", 2),
     ("y: Unknown = 1\n" + A + "s.x = y", "before the process runs", 0),

@@ -150,6 +150,7 @@ def test_the_time_limit_ends_the_audit() -> None:
     assert result.to_json()["audit"] == {"runs": 0, "steps": 0, "failed": False, "stopped_by": "no time left"}
 
 
+@pytest.mark.usefixtures("with_side_effects")
 def test_ctrl_c_ends_the_audit() -> None:
     """After Ctrl-C, the proof stays, and the result says that the audit was interrupted."""
     impatient, pressed = Component("impatient"), iter([signal.SIGINT])

@@ -152,9 +152,10 @@ def test_a_step_that_leads_elsewhere_does_not_replay():
         replay_steps(compiled, start, [(first.instance, first.label)], [start, second.row])
 
 
+@pytest.mark.usefixtures("with_side_effects")
 def test_a_trace_of_an_impure_action_is_an_error(monkeypatch):
     """A violation that depends on a remembered result, and cannot be repeated, is an error and not a refutation."""
-    answers = [2] * 8 + [3] * 99
+    answers = [2] * 9 + [3] * 99
 
     def give(n: Number) -> None:
         require(n.value == 0)

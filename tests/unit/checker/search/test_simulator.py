@@ -12,6 +12,8 @@ from clusterproof.checker.search.processes.children import forking
 from clusterproof.checker.search.simulator.records import Change, OutOfIdsError, StepLimitError
 from clusterproof.checker.search.simulator.simulator import Simulator
 
+pytestmark = pytest.mark.usefixtures("with_side_effects")
+
 Oven = NewType("Oven", str)
 Cake = NewType("Cake", str)
 

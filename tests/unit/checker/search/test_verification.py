@@ -180,6 +180,7 @@ def stale(c: House) -> None:
     c.door = False
 
 
+@pytest.mark.usefixtures("with_side_effects")
 def test_a_function_that_remembers_is_found_out():
     """A function that remembers a value, and so reads less in another state, is found as impure."""
     SEEN.clear()
@@ -199,6 +200,7 @@ def fickle(c: House):
     yield claim(len(CALLS) % 2 == 0 or not c.door, "the calls are even")
 
 
+@pytest.mark.usefixtures("with_side_effects")
 def test_impure_properties_are_found_out():
     """Properties are also called twice, and impure ones are named."""
     CALLS.clear()

@@ -76,22 +76,21 @@ def doubts_by_a_set(_r):
 
 
 @pytest.mark.parametrize(
-    ("reconcile", "converged", "why"),
+    ("reconcile", "converged"),
     [
-        (skips_at_random, bool, "calls random.random"),
-        (partial(skips_at_random), bool, "calls random.random"),
-        (looks, doubts_at_random, "calls random.random"),
-        (looks, partial(doubts_at_random), "calls random.random"),
+        (skips_at_random, bool),
+        (partial(skips_at_random), bool),
+        (looks, doubts_at_random),
+        (looks, partial(doubts_at_random)),
     ],
 )
-def test_a_controller_that_depends_on_chance_is_not_proved(reconcile, converged, why):
+def test_a_controller_that_depends_on_chance_is_not_proved(reconcile, converged):
     """The functions of a controller are examined like every other function of a user."""
     made = controller(reconcile)
     made.converged(converged)
-    stable = check_system(otofu_system(made)).properties[0]
 
-    assert stable.verdict is Verdict.ERROR
-    assert why in stable.reason
+    with pytest.raises(SpecError, match=r"the result of random\.random\(\) changes"):
+        check_system(otofu_system(made))
 
 
 @pytest.mark.parametrize(("reconcile", "converged"), [(skips_by_a_set, bool), (looks, doubts_by_a_set)])

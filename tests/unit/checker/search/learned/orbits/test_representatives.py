@@ -11,6 +11,8 @@ from clusterproof.checker.search.engines.learned.orbits.classes import find_clas
 from clusterproof.checker.search.engines.learned.orbits.symmetry_check import SymmetryCheck
 from clusterproof.runtime.compiled import Compiled
 
+pytestmark = pytest.mark.usefixtures("with_side_effects")
+
 Lamp = NewType("Lamp", str)
 LAMPS = tuple(Lamp(f"lamp-{number:02}") for number in range(12))
 
