@@ -85,8 +85,8 @@ class Table[K, V](Map[K, V]):
         jobs: Table[JobId, Job] = Table((JobId("j1"), JobId("j2")))
 
     An action creates an object with `add` or `table[id] = value`, and deletes it with `del`. Iteration, `in` and `len`
-    see only existing objects. `add` reuses an id once nothing in the state refers to it. Deleting a missing object
-    changes nothing.
+    see only existing objects, in the order of the pool. `add` reuses an id once nothing in the state refers to it.
+    Deleting a missing object raises KeyError.
 
     Args:
         ids: the pool.

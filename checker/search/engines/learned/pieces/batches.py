@@ -27,7 +27,7 @@ class Results:
     reads: list[Collection[int]]
     leaves: list[Sequence[int]]
     folds: dict[int, Folds]
-    new_lines: list[int]
+    new_branches: list[int]
     """The runs that reached a line for the first time, which may depend on the order of a set."""
 
 
