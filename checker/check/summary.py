@@ -49,7 +49,9 @@ def unused_symmetry(part: Compiled, run: EngineRun, options: Options) -> list[st
     names = _declared(part, run, merged=False)
     if not names or not options.symmetry:
         return []
-    if run.engine == "reference":
+    if functions := [function for function, name in run.told_apart if name in names]:
+        why = f"{functions[0]} may depend on the order of the ids; if it loops over them, try count() or total()"
+    elif run.engine == "reference":
         why = "only --engine learned merges states"
     elif options.merge_at_once:
         why = "the properties need every state, or the time ran out before"

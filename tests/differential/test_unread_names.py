@@ -7,7 +7,7 @@ from typing import Any, NewType
 
 import pytest
 
-from clusterproof import Claims, Component, Map, SpecError, System, always, claim, require, state
+from clusterproof import Claims, Component, Map, System, always, claim, require, state
 from clusterproof.checker.check import check_system
 from clusterproof.checker.results.verdict import Verdict
 
@@ -58,10 +58,12 @@ def test_a_write_that_changes_nothing_at_first_tells_ids_apart() -> None:
     assert check_system(house(FOUR[:-1], alike={Lamp: [FOUR]}), engine="learned").verdict is Verdict.REFUTED
 
 
-def test_such_a_write_breaks_declared_symmetry() -> None:
-    """If the lamps are declared symmetric, the same action is an error."""
-    with pytest.raises(SpecError, match=r"go_to_bed.* treats ids differently"):
-        check_system(house(FOUR[:-1], symmetric=[Lamp]), engine="learned")
+def test_such_a_write_ends_declared_symmetry() -> None:
+    """If the lamps are declared symmetric, the same action is found too, and a warning names it."""
+    result = check_system(house(FOUR[:-1], symmetric=[Lamp]), engine="learned")
+
+    assert result.verdict is Verdict.REFUTED
+    assert any("symmetric=[Lamp] was not used: owner.go_to_bed" in each for each in result.warnings)
 
 
 def test_a_write_to_all_keeps_ids_interchangeable(monkeypatch: pytest.MonkeyPatch) -> None:

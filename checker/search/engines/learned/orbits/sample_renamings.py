@@ -17,7 +17,7 @@ from clusterproof.runtime.compiled import Compiled
 
 _ALL_ROTATIONS, _SOME_ROTATIONS = 8, 4
 """Every evaluation is tested under all rotations, up to the first number. Beyond it, about the second number is enough
-for a trusted function, unless it reads other slots under them, as one about a single id does."""
+for a built-in function, unless it reads other slots under them, as one about a single id does."""
 
 _EXCHANGES = 12
 """The limit on the exchanges of neighbours that are tried."""

@@ -1,7 +1,9 @@
 """Verifies on each evaluation that functions do not distinguish interchangeable ids.
 
 A function must commute with a renaming: with renamed arguments on the renamed row, it must give the renamed result.
-This is a test and no proof: it covers only the evaluated states, which are some of each orbit.
+Only one state of each orbit is evaluated, so exchanges of neighbours are not enough, although they generate all
+renamings: each renaming that changes the values read is tried. If these are too many, the ids are not merged, whether
+or not they are declared symmetric.
 
 If a function is declared to ignore names, only some of its evaluations are compared. Its tests compare all.
 A built-in function is not compared at all if its model says that all merged ids are equal.
@@ -61,7 +63,7 @@ Function = Action[Any] | Property[Any]
 class SymmetryCheck:
     """Verifies that the classes of a compiled system are really interchangeable.
 
-    Every evaluation is tested under the rotations that take each id to each other one; a trusted function under some.
+    Every evaluation is tested under the rotations that take each id to each other one; a built-in function under some.
     """
 
     compiled: Compiled
@@ -161,7 +163,7 @@ class SymmetryCheck:
         """The renamings with which a function does not commute, and its extra reads."""
         function, row = call.function, call.rows
         extra_reads: dict[int, None] = {}
-        folds = () if known.folds is None or self._is_trusted(function) else known.folds.each
+        folds = () if known.folds is None or self._is_tested(function) else known.folds.each
         if folds and (function in self.unfolded or not all(is_plain(fold, row, self._relevant) for fold in folds)):
             self.unfolded.add(function)
             known, folds = evolve(known, folds=None), ()
@@ -180,11 +182,6 @@ class SymmetryCheck:
     def _is_tested(self, function: Function) -> bool:
         """Whether a function belongs to the Kubernetes model, whose tests run it under renamings."""
         return self.compiled.system.recomputes and is_all_built_in(function)
-
-    def _is_trusted(self, function: Function) -> bool:
-        """Whether a function is tested, or is an action of a system that declares all these ids interchangeable."""
-        is_declared = isinstance(function, Action) and all(each.declared for each in self.classes.of)
-        return is_declared or self._is_tested(function)
 
     def _check_representative(self, other: Representative, row: str, known: Evaluation) -> tuple[int, ...]:
         """Like `_check_action`, through the cached check for the first id of the class."""
@@ -213,9 +210,7 @@ class SymmetryCheck:
         """Record the result of a comparison. A coincidence under one renaming says nothing about the others."""
         if found is not None:
             if found.coincidental and not self._is_tested(function):
-                undeclared = frozenset(each.hint for each in self._suspects(function) if not each.declared)
-                if undeclared:
-                    raise SymmetryLost(undeclared, f"{function} may treat ids differently", str(function))
+                raise self._lost(function)
             extra_reads.update(() if is_declared_to_ignore_names(function) else dict.fromkeys(found.extra_reads))
             if not found.folds_alike:
                 self.unfolded.add(function)
@@ -244,7 +239,7 @@ class SymmetryCheck:
         every evaluation gets them.
         """
         failing = [one for one in renamers if not passes(one)]
-        if renamers is self._samples.always and (extra_reads or not self._is_trusted(function)):
+        if renamers is self._samples.always and (extra_reads or not self._is_tested(function)):
             failing += [one for one in self._samples.remaining if not passes(one)]
         always = dict(extra_reads)
         if failing:
@@ -301,20 +296,24 @@ class SymmetryCheck:
             return read if found.renamed_reads is None else found.renamed_reads
 
         is_tested = self._is_tested(function)  # controllers inspect many pods
-        outcomes = known.outcomes if isinstance(known, Evaluation) and not self._is_trusted(function) else ()
+        outcomes = known.outcomes if isinstance(known, Evaluation) and not is_tested else ()
         writes = {write for outcome in outcomes for write in outcome.writes}
         try:
             failing = self._relevant.failing(
                 row, read, probe, extra_reads, given, reads_more=not is_tested, writes=writes
             )
         except TooManyRenamingsError:
-            if is_tested or all(each.declared for each in self.classes.of):
-                return []  # the model's tests or the declaration vouch for the symmetry
+            if is_tested:
+                return []  # the model's tests vouch for the symmetry
             if isinstance(function, Action):
-                hints = frozenset(each.hint for each in self._suspects(function))
-                raise SymmetryLost(hints, f"{function} may treat ids differently", str(function)) from None
+                raise self._lost(function) from None
             failing = self._samples.always[0]
         return [] if failing is None else [(each, failing) for each in self._suspects(function)]
+
+    def _lost(self, function: Function) -> SymmetryLost:
+        """Ends the merging if the test cannot decide. That is no error even for declared ids, which may be equal."""
+        hints = frozenset(each.hint for each in self._suspects(function))
+        return SymmetryLost(hints, f"{function} may treat ids differently", str(function))
 
     def _suspects(self, function: Function) -> Sequence[IdClass]:
         """The classes to give up if it is unknown which a function tells apart. The next search tests the others.
