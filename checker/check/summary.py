@@ -38,15 +38,10 @@ def without_actions(part: Compiled) -> list[str]:
     return ["no component has an action, so the state never changes; create each component once, above its actions"]
 
 
-def promised_symmetry(part: Compiled, run: EngineRun) -> list[str]:
-    """An assumption for each declared symmetry that was used: large sets of ids have too many orders to test."""
-    names = _declared(part, run, merged=True)
-    return [f"no function depends on the order of {name}s, as symmetric=[{name}] says" for name in names]
-
-
 def unused_symmetry(part: Compiled, run: EngineRun, options: Options) -> list[str]:
     """A warning if the system declares a symmetry and the options allow it, but the search did not use it."""
-    names = _declared(part, run, merged=False)
+    used = {hint for one in (*run.earlier, run) for hint in one.merged}
+    names = [getattr(hint, "__name__", str(hint)) for hint in part.system.symmetric if hint not in used]
     if not names or not options.symmetry:
         return []
     if functions := [function for function, name in run.told_apart if name in names]:
@@ -58,9 +53,3 @@ def unused_symmetry(part: Compiled, run: EngineRun, options: Options) -> list[st
     else:
         why = "merging states would take longer here; --symmetry on does it anyway"
     return [SpeedWarning(f"symmetric=[{', '.join(names)}] was not used: {why}")]
-
-
-def _declared(part: Compiled, run: EngineRun, *, merged: bool) -> list[str]:
-    """The names of the declared id types that symmetry reduction used, or with `merged=False` did not use."""
-    used = {hint for one in (*run.earlier, run) for hint in one.merged}
-    return [getattr(hint, "__name__", str(hint)) for hint in part.system.symmetric if (hint in used) is merged]

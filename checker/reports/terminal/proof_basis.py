@@ -16,7 +16,6 @@ from clusterproof.limits import Limit
 from clusterproof.wording import counted, series, some_of
 
 BASES = {
-    Basis.PROMISE: "your promise",
     Basis.ARGUMENT: "assumed conditions",
     Basis.TEST: "tests",
     Basis.CONSTRUCTION: "checked conditions",
@@ -43,8 +42,6 @@ def basis_in_plain_words(result: CheckResult) -> Iterator[str]:
     if result.coverage is not None or all(one.verdict is not Verdict.PROVED for one in result.properties):
         return
     parts = ["the specification"]
-    if any(each.basis is Basis.PROMISE for each in result.reductions):
-        parts.append("your promise of symmetry")
     if result.reductions and result.audit is not None and _has_ended_well(result.audit):
         parts.append(f"an optimized search, whose result {counted(result.audit.runs, 'random run')} confirmed")
     elif result.reductions:

@@ -26,8 +26,8 @@ def test_the_report_names_reductions_audit_and_limits(command, here):
     assert "model of Kubernetes" in said
 
 
-def test_declared_symmetry_is_a_promise(command):
-    """The JSON says that a proof with declared symmetry rests on the user's promise."""
+def test_declared_symmetry_is_tested(command):
+    """The JSON says that a proof with declared symmetry rests on a test."""
     shown = command("check", "two-phase-commit", "--engine", "learned", "--symmetry", "on", "--json", "-")
 
-    assert {"name": "declared symmetry", "rests_on": "promise"} in json.loads(shown.out)["reductions"]
+    assert {"name": "declared symmetry", "rests_on": "test"} in json.loads(shown.out)["reductions"]

@@ -148,8 +148,6 @@ def test_who_of_many_is_in_which_state(wanted, declared, judged):
     system = System(start, components=[component], properties=[works], **who)
 
     assert answers(system, engine="learned") == {("works", ""): (Verdict.REFUTED, sum(wanted) + (not judged))}
-    promise = "no function depends on the order of Hosts, as symmetric=[Host] says"
-    assert (promise in check_system(system, engine="learned").assumptions) == declared
 
 
 # ---------------------------------------------------------------- random systems
