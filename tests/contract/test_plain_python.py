@@ -58,7 +58,7 @@ REFUSED = {
     "a class attribute": ("class Metrics: runs = 0", "Metrics.runs += 1", "changes Metrics.runs"),
     "a global": ("SEEN = False\ndef note():\n    global SEEN\n    SEEN = True", "note()", "changes SEEN"),
     "a list": ("LOG = []", "LOG.append(s.n)", "changes LOG"),
-    "a default": ("def note(seen=[]): seen.append(1)", "note()", "changes a list"),
+    "a default": ("def note(seen=[]): seen.append(1)", "note()", "changes seen"),
     "a namespace": ("STATS = SimpleNamespace(n=0)", "STATS.n += 1", "changes STATS.n"),
     "a queue": ("JOBS = queue.Queue()", "JOBS.put(1)", "changes JOBS"),
     "an iterator": ("IDS = itertools.count()", "s.lease = Lease(holder=str(next(IDS)))", "changes IDS"),
@@ -120,14 +120,11 @@ def test_it_is_refused_with_its_line(way):
 @pytest.mark.parametrize("way", REFUSED)
 @pytest.mark.parametrize("ask", [lambda system: explore_system(system, seed=0, examples=20), to_state_machine])
 def test_random_runs_refuse_it_too(way, ask):
-    """The state machine takes its steps through the same evaluator."""
+    """The state machine does so before its first run."""
     outside, inside, advice = REFUSED[way]
 
-    with pytest.raises(SpecError, match=advice):  # noqa: PT012
-        made = ask(written(outside, inside, size=1))
-        machine = made()
-        machine.take("clerk.rest()")
-        machine.take("clerk.work()")
+    with pytest.raises(SpecError, match=advice):
+        ask(written(outside, inside, size=1))
 
 
 @pytest.mark.slow

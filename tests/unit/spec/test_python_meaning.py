@@ -17,7 +17,6 @@ from support.systems.language import HOUSE, A, B, C, House, Lamp, explore, footp
 from clusterproof import Claims, HeldSerial, Serial, SpecError, Timer, always, choose, claim, fresh, require, state
 from clusterproof.checker.testing import replay
 from clusterproof.errors import UserCodeError
-from clusterproof.runtime.built_in import external_inputs_of
 from clusterproof.runtime.compiled import Compiled
 from clusterproof.runtime.ordered_sets import OrderedSet
 from clusterproof.runtime.records import identity_of
@@ -290,13 +289,17 @@ def test_a_set_of_keys_has_no_order():
         footprint(act)
 
 
-def test_a_changed_default_is_reported():
+def test_a_changed_default_is_refused():
     """All calls share a list that is a default, as they share a global."""
 
     def note(c: House, seen: list[bool] = []) -> None:  # noqa: B006
         seen.append(c.door)
 
-    assert external_inputs_of(note).changed == ("seen",)
+    def act(c: House) -> None:
+        note(c)
+
+    with pytest.raises(SpecError, match="changes seen"):
+        footprint(act)
 
 
 def test_the_exact_type_of_a_record_is_refused():

@@ -28,7 +28,7 @@ class Results:
     leaves: list[Sequence[int]]
     folds: dict[int, Folds]
     new_branches: list[int]
-    """The runs that reached a line for the first time, which may depend on the order of a set."""
+    """The runs that took a branch for the first time, which may depend on the order of a set."""
 
 
 @define(eq=False)
