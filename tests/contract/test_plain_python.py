@@ -10,6 +10,9 @@ import pytest
 from support.harness.commands import run_command
 
 from clusterproof import SpecError
+from clusterproof.checker.cli.arguments import parse
+from clusterproof.checker.cli.explorer.session import Session
+from clusterproof.checker.cli.explorer.start import start_of
 from clusterproof.checker.results.verdict import Verdict
 from clusterproof.runtime.surroundings import purity_assumptions
 from clusterproof.testing import check_system, explore_system, to_state_machine
@@ -136,6 +139,20 @@ def test_it_is_refused_after_many_states(way, engine):
 
     with pytest.raises(SpecError, match=advice):
         check_system(written(outside, inside, size=100), engine=engine, audit=False)
+
+
+@pytest.mark.parametrize("way", ["a list", "a partial", "is"])
+def test_the_explorer_refuses_it_in_the_state_where_it_runs(way, tmp_path):
+    """Its page shows the message of this error."""
+    outside, inside, advice = REFUSED[way]
+    written(outside, inside, size=1)
+    options = parse(["explorer", "desk.py:system"])
+    options.began = 0.0
+    session = Session(subject=start_of(options).subject, directory=tmp_path)
+    rest = next(each for each in session.view((0,), 0)["steps"] if each["action"] == "rest")
+
+    with pytest.raises(SpecError, match=advice):
+        session.view((0, rest["number"]), 1)
 
 
 @pytest.mark.parametrize("way", ALLOWED)

@@ -309,5 +309,5 @@ def test_the_exact_type_of_a_record_is_refused():
         require(type(c) in (House, Lamp))
         c.notes = 1
 
-    with pytest.raises(SpecError, match=r"type\(c\) in \(House, Lamp\) does not recognise"):
+    with pytest.raises(SpecError, match=r"type\(\.\.\.\) does not recognise"):
         explore(Compiled(system_of(act)))
