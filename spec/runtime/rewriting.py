@@ -55,7 +55,7 @@ def function_like(tree: ast.FunctionDef, function: FunctionType, further: Mappin
     """A new function with the globals and closure of an existing one, and further cells. `definition` knows it."""
     code = compiled_like(tree, function, tuple(further))
     cells = {**cells_of(function), **further}
-    _definitions[code.co_filename, code] = _generated[code] = tree
+    _definitions[code.co_filename, code] = tree
     return FunctionType(code, function.__globals__, None, None, tuple(cells[name] for name in code.co_freevars))
 
 
@@ -153,13 +153,6 @@ def _is_of(value: Any, module: str) -> bool:
 
 
 _definitions: dict[tuple[str, CodeType], ast.FunctionDef | None] = {}
-_generated: dict[CodeType, ast.FunctionDef] = {}
-
-
-def source_of(function: FunctionType) -> str:
-    """Like `inspect.getsource`, but also for the results of `function_like`, which are in no file."""
-    tree = _generated.get(function.__code__)
-    return inspect.getsource(function) if tree is None else ast.unparse(tree)
 
 
 def definition(function: FunctionType) -> ast.FunctionDef | None:

@@ -2,13 +2,13 @@
 
 from __future__ import annotations
 
-import contextlib
+import ast
 import re
 from collections.abc import Callable, Iterable
 from types import FunctionType
 from typing import Any
 
-from clusterproof.runtime.rewriting import codes_in, globals_of, source_of
+from clusterproof.runtime.rewriting import codes_in, definition, globals_of, parsed
 
 
 def marks_named_by(functions: Iterable[Callable[..., Any]]) -> list[str]:
@@ -24,7 +24,6 @@ def marks_named_by(functions: Iterable[Callable[..., Any]]) -> list[str]:
         pending += map(globals_of(function).get, function.__code__.co_names)
         if not any("cover" in (*c.co_names, *c.co_varnames, *c.co_freevars) for c in codes_in(function.__code__)):
             continue  # reading the source is slow
-        with contextlib.suppress(OSError, TypeError):
-            source = source_of(function)
-            marks |= dict.fromkeys(re.findall(r"""\bcover\(\s*["']([^"']+)["']\s*\)""", source))
+        source = ast.unparse(definition(function) or parsed(function) or ast.Pass())
+        marks |= dict.fromkeys(re.findall(r"""\bcover\(\s*["']([^"']+)["']\s*\)""", source))
     return sorted(marks)
