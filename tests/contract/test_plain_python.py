@@ -155,6 +155,16 @@ def test_the_explorer_refuses_it_in_the_state_where_it_runs(way, tmp_path):
         session.view((0, rest["number"]), 1)
 
 
+@pytest.mark.parametrize("outside", ["SEEN = False", ""])
+def test_a_refused_change_is_taken_back(outside):
+    """Otherwise the next check in the same process would find the flag set, and pass."""
+    system = written(f"{outside}\ndef note():\n    global SEEN\n    SEEN = True", "note()")
+
+    for _ in range(2):
+        with pytest.raises(SpecError, match="changes SEEN"):
+            check_system(system)
+
+
 @pytest.mark.parametrize("way", ALLOWED)
 def test_it_is_allowed(way):
     """Nothing that it leaves behind can change a later result."""
