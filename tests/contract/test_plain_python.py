@@ -64,7 +64,7 @@ REFUSED = {
     "a default": ("def note(seen=[]): seen.append(1)", "note()", "changes seen"),
     "a namespace": ("STATS = SimpleNamespace(n=0)", "STATS.n += 1", "changes STATS.n"),
     "a queue": ("JOBS = queue.Queue()", "JOBS.put(1)", "changes JOBS"),
-    "an iterator": ("IDS = itertools.count()", "s.lease = Lease(holder=str(next(IDS)))", "changes IDS"),
+    "an iterator": ("IDS = itertools.count()", "s.lease = Lease(holder=str(next(IDS)))", "may advance IDS"),
     "a generator of numbers": ("LINK = SimpleNamespace(rng=random.Random())", "s.m = int(LINK.rng.random())", "choose"),
     "a partial": ("roll = functools.partial(random.randint, 1, 1)", "s.m = roll()", "random.randint"),
     "a caught clock": ("", "try: time.time()\nexcept Exception: pass", "Timer"),

@@ -434,25 +434,18 @@ HIDDEN: dict[str, Callable[[], object]] = {
 @pytest.mark.parametrize("source", HIDDEN)
 @pytest.mark.parametrize("where", ["action", "property"])
 def test_hidden_nondeterminism_is_found(check, source: str, where: Literal["action", "property"]):
-    """10: a function that depends on more than the state is an error that names it, and never leads to a proof."""
-    kept: list[object] = []
-
-    def look() -> object:
-        kept.append(object())  # prevents that an address is used twice
-        return HIDDEN[source]()
+    """10: a function that depends on more than the state is refused by its name, and never leads to a proof."""
+    hidden = HIDDEN[source]
 
     def act(s: At) -> None:
         require(s.turns == 0)
-        s.turns = hash((look(),)) or 1
+        s.turns = len(str(hidden()))
 
     @always
     def holds(_s: At) -> Claims:
-        yield claim(True, "it holds" if where == "action" else f"it holds {look()}")
+        yield claim(True, f"it holds {hidden()}")
 
-    result = check(counting(act if where == "action" else rise, holds), verify=100, bounds=Bounds(depth=2))
-    blamed = "counter.act()" if where == "action" else "holds"
-
-    assert (result.exit_code(), verdicts(result)[-1]) == (4, ERROR)
-    told = [one.reason for one in result.properties if one.reason.startswith(f"{blamed} ")]
-    assert any("it depends on more than the state" in reason for reason in told)
+    system = counting(act, below(99)) if where == "action" else counting(rise, holds)
+    with pytest.raises(SpecError, match=r"^(counter\.act\(\)|holds).*(from run to run|no part of the state)"):
+        check(system, verify=100, bounds=Bounds(depth=2))
     assert check(counting(rise, below(9)), bounds=Bounds(depth=5), verify=100).exit_code() == 3

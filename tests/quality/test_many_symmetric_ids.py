@@ -134,6 +134,7 @@ def assert_is_not_proved(system: System[Farm]) -> None:
     [(6, is_far), (7, is_far), (8, is_far), (6, is_zigzag), (7, is_far_and_late), (6, has_far_weight)],
 )
 def test_an_action_that_reacts_to_a_far_arrangement(size, loses):
+    """No swap of neighbours leads from the kept state to that arrangement."""
     assert_is_not_proved(farm(size, loses))
 
 
@@ -146,6 +147,7 @@ def has_idle_in_far_places(s: Farm) -> bool:
 
 
 def test_an_action_that_looks_at_the_ids_which_a_fold_collects():
+    """The fold is symmetric, but the use of its result is not."""
     assert_is_not_proved(farm(8, has_idle_in_far_places))
 
 
@@ -156,6 +158,8 @@ def test_an_action_whose_tree_is_large():
 
 
 def test_a_process():
+    """Its steps get the same test as other actions."""
+
     @process
     async def watcher(s: Farm) -> None:
         await label("look")
@@ -229,12 +233,14 @@ def test_too_many_arrangements_end_the_merging_with_a_warning():
 
 
 def test_a_fold_keeps_the_merging():
+    """Each term depends on one id only, so no arrangement needs a trial."""
     result = checked(farm(8, is_overloaded_in_total))
 
     assert (result.verdict, result.explorations[-1].states) == (Verdict.PROVED, 45)
 
 
 def test_eight_managers_are_merged():
+    """Two-phase commit needs only folds and early exits."""
     result = checked(two_phase_commit.system(8))
 
     assert (result.verdict, [each.states for each in result.explorations]) == (Verdict.PROVED, [1461])

@@ -436,7 +436,7 @@ def test_mistakes_pass_nothing(is_evolved):
 
     with pytest.raises(SpecError, match=r"(?s)off sets `up` .*call stop_node"):
         check(cluster(stops_empty, power, is_evolved=is_evolved))
-    with pytest.raises(SpecError, match=r"chance.toss.* changes tosses"):
+    with pytest.raises(SpecError, match=r"chance.toss.* may advance tosses"):
         check(cluster(stops_empty, chance, is_evolved=is_evolved))
     with pytest.raises(UsageError, match="watcher keeps version across a label"):
         cluster(stops_empty, watcher, is_evolved=is_evolved)
