@@ -172,7 +172,7 @@ def test_it_is_allowed(way):
 
 
 def test_files_and_the_environment_are_assumptions():
-    """They may be constant. A field of the same name is none of them."""
+    """They may be constant, and a field of the same name is none of them."""
     system = written("def door(s): return s.open", "s.m = len(os.environ) and door and 0")
 
     assert purity_assumptions(system.functions) == ("work uses os.environ, which may be different elsewhere",)
