@@ -244,6 +244,7 @@ def a_never_leads(s: Site) -> Claims:
 
 @pytest.mark.slow
 @pytest.mark.parametrize("action", [by_a_context_variable, by_unknown_code])
+@pytest.mark.usefixtures("without_new_branches")
 def test_what_statements_share_is_noticed(action: Any, monkeypatch: pytest.MonkeyPatch) -> None:
     """The kernel calls whole functions, so it contradicts a wrong cut if it visits the state."""
     system = system_of(Site(), a_never_leads, action)
@@ -268,14 +269,14 @@ def elect_late(s: Site) -> None:
 @pytest.mark.slow
 @pytest.mark.parametrize("engine", ["reference", "learned"])
 def test_only_the_runtime_notices_the_order_of_a_set(engine: str, monkeypatch: pytest.MonkeyPatch) -> None:
-    """The runtime varies a late line, also in a statement, but the kernel has the hash seed of the search."""
-    monkeypatch.setattr("clusterproof.runtime.purity_check.MAX_VARIED", 2)
+    """The runtime varies a late branch, also in a statement, but the kernel has the hash seed of the search."""
+    monkeypatch.setattr("clusterproof.runtime.purity_check.MAX_REPEATED", 2)
     system = system_of(Site(), a_never_leads, elect_late)
     with cutting_early(3):
         with pytest.raises(SpecError, match="depends on the order of a set"):
             check_system(system, engine=engine, audit=False)
 
-        monkeypatch.setattr(Tracer, "run", lambda _, function, *arguments: function(*arguments))
+        monkeypatch.setattr("clusterproof.runtime.purity_check.variations_of", lambda _: ())
 
         assert verdicts(system, engine=engine) == [Verdict.PROVED, Verdict.PROVED]
 

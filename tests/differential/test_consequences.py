@@ -152,6 +152,7 @@ def checked_in_pieces(*functions: Any) -> Any:
         return check_system(System(Page(), components=[editor], properties=[anything]), engine="learned")
 
 
+@pytest.mark.usefixtures("without_new_branches")
 def test_statements_read_and_assign_serial_numbers() -> None:
     """No whole function runs for them, and a step counts for `cover` even if renumbering undoes it."""
     result = checked_in_pieces(touch, look)

@@ -25,6 +25,7 @@ def contents(schema):
         "collections": [each.path for each in schema.collections],
         "slots": repr(schema.slots),
         "types": repr(schema.types),
+        "model_ids": schema.model_ids.root is schema.root,
         "foreign": schema.foreign.watched,
         "code": schema.code.holders,
     }

@@ -144,6 +144,7 @@ def test_mapping_once_changes_no_answer() -> None:
 
 
 @pytest.mark.parametrize("engine", ENGINES)
+@pytest.mark.usefixtures("with_side_effects")
 def test_a_state_is_mapped_once(engine: str, monkeypatch: pytest.MonkeyPatch) -> None:
     """The calls of the mapping do not grow with the steps or with the promises."""
     monkeypatch.setattr("clusterproof.runtime.purity_check.MAX_REPEATED", 0)

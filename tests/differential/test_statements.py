@@ -30,15 +30,13 @@ from clusterproof.checker.search.shared.options import Options
 from clusterproof.errors import UserCodeError
 from clusterproof.runtime.compiled import Compiled
 from clusterproof.runtime.schema import patch
-from clusterproof.runtime.watch import Watch
 
 
 @pytest.fixture(autouse=True)
-def _without_purity_check(monkeypatch: pytest.MonkeyPatch) -> None:
+def _without_purity_check(monkeypatch: pytest.MonkeyPatch, without_new_branches: None) -> None:
     """The random functions are pure, and repeating their calls would take most of the time."""
     monkeypatch.setattr("clusterproof.runtime.purity_check.MAX_REPEATED", 0)
     monkeypatch.setattr("clusterproof.runtime.purity_check.variations_of", lambda _: ())
-    monkeypatch.setattr("clusterproof.checker.search.engines.learned.pieces.statements.Watch", lambda f, **_: Watch(f))
 
 
 def all_cut(system: System[Any]) -> Cuts:

@@ -207,6 +207,7 @@ def leaking() -> System[Row]:
     return System(start, components=[staff], properties=[never_far], domains={int: range(3)}, name="leaking")
 
 
+@pytest.mark.usefixtures("with_side_effects")
 def test_what_a_count_lets_out_is_found():
     """A function that remembers which ids it counted is impure, because equal counts lead to different results."""
     result = check_system(leaking(), engine="learned")

@@ -143,6 +143,7 @@ def test_goals_with_one_text_are_no_difference() -> None:
         (assign_a_subclass,),
     ],
 )
+@pytest.mark.usefixtures("pure_functions")
 def test_equal_values_that_differ(functions: tuple[Callable[..., Any], ...]) -> None:
     """Statements tell equal values apart where Python does, and keep the order of outcomes, on which traces rely."""
     cuts = all_cut(system_of(Box(), *functions, domains={Ping: [PING]}))

@@ -23,6 +23,8 @@ from clusterproof.checker.explore import explore_system
 from clusterproof.checker.results.verdict import Verdict
 from clusterproof.runtime.outer_objects import OuterObjects
 
+pytestmark = pytest.mark.usefixtures("with_side_effects")
+
 
 class Scratch:
     """Its objects share one number."""
