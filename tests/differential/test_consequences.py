@@ -54,10 +54,9 @@ def steps_in_pieces(cuts: Cuts, rows: list[str]) -> list[set[tuple[Any, str, boo
 
 
 @pytest.mark.slow
+@pytest.mark.usefixtures("called_once")
 def test_steps_are_those_of_whole_functions_and_of_the_kernel(monkeypatch: pytest.MonkeyPatch) -> None:
     """In random runs of timed systems with budgets and serial numbers, also if the steps come in several batches."""
-    monkeypatch.setattr("clusterproof.runtime.purity_check.MAX_REPEATED", 0)
-    monkeypatch.setattr("clusterproof.runtime.purity_check.variations_of", lambda _: ())
     monkeypatch.setattr("clusterproof.checker.search.engines.learned.pieces.consequences.AT_ONCE", 7)
     seen: Counter[str] = Counter()
     for seed in seeds(30):

@@ -24,12 +24,7 @@ from clusterproof.checker.search.shared.memo import remember
 from clusterproof.errors import UserCodeError
 from clusterproof.runtime.compiled import Compiled
 
-
-@pytest.fixture(autouse=True)
-def _without_purity_check(monkeypatch: pytest.MonkeyPatch) -> None:
-    """The random functions are pure, and repeating their calls would take most of the time."""
-    monkeypatch.setattr("clusterproof.runtime.purity_check.MAX_REPEATED", 0)
-    monkeypatch.setattr("clusterproof.runtime.purity_check.variations_of", lambda _: ())
+pytestmark = pytest.mark.usefixtures("called_once")
 
 
 def row_of(compiled: Compiled, state: State) -> str:

@@ -144,11 +144,9 @@ def test_mapping_once_changes_no_answer() -> None:
 
 
 @pytest.mark.parametrize("engine", ENGINES)
-@pytest.mark.usefixtures("with_side_effects")
-def test_a_state_is_mapped_once(engine: str, monkeypatch: pytest.MonkeyPatch) -> None:
+@pytest.mark.usefixtures("with_side_effects", "called_once")
+def test_a_state_is_mapped_once(engine: str) -> None:
     """The calls of the mapping do not grow with the steps or with the promises."""
-    monkeypatch.setattr("clusterproof.runtime.purity_check.MAX_REPEATED", 0)
-    monkeypatch.setattr("clusterproof.runtime.purity_check.variations_of", lambda _: ())
     everywhere, calls = [[(a, b) for a in range(5) for b in range(5)]] * 3, list[int]()
     system = implements(*[jumping(everywhere, [weak] * 3)] * 2, lambda s: calls.append(s.at) or s)
     compiled = Compiled(system)

@@ -31,12 +31,7 @@ from clusterproof.errors import UserCodeError
 from clusterproof.runtime.compiled import Compiled
 from clusterproof.runtime.schema import patch
 
-
-@pytest.fixture(autouse=True)
-def _without_purity_check(monkeypatch: pytest.MonkeyPatch, without_new_branches: None) -> None:
-    """The random functions are pure, and repeating their calls would take most of the time."""
-    monkeypatch.setattr("clusterproof.runtime.purity_check.MAX_REPEATED", 0)
-    monkeypatch.setattr("clusterproof.runtime.purity_check.variations_of", lambda _: ())
+pytestmark = pytest.mark.usefixtures("called_once", "without_new_branches")
 
 
 def all_cut(system: System[Any]) -> Cuts:

@@ -287,13 +287,6 @@ def with_a_value_in_a_context(c: House) -> object:
 REMEMBERED: contextvars.ContextVar[tuple[int, ...]] = contextvars.ContextVar("remembered", default=())
 
 
-@pytest.fixture
-def called_once(monkeypatch: pytest.MonkeyPatch) -> None:
-    """Switch off the early check that calls functions twice, which would find most of these first."""
-    monkeypatch.setattr("clusterproof.runtime.purity_check.variations_of", lambda _: ())
-    monkeypatch.setattr("clusterproof.runtime.purity_check.MAX_REPEATED", 0)
-
-
 @pytest.mark.parametrize(
     "look", [with_a_cached_method, with_a_value_in_a_global, with_a_value_in_the_class, with_a_value_in_a_context]
 )

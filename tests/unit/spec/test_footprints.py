@@ -304,11 +304,9 @@ def grow(c: House) -> None:
     c.hall.size = 9
 
 
-@pytest.mark.usefixtures("with_side_effects")
-def test_reads_that_depend_on_a_global_are_found_out(monkeypatch: pytest.MonkeyPatch):
+@pytest.mark.usefixtures("with_side_effects", "called_once")
+def test_reads_that_depend_on_a_global_are_found_out():
     """A function that reads another slot in an equal state is impure, and refused."""
-    monkeypatch.setattr("clusterproof.runtime.purity_check.MAX_REPEATED", 0)  # repeated calls would find it earlier
-    monkeypatch.setattr("clusterproof.runtime.purity_check.variations_of", lambda _: ())
     CALLS.clear()
     compiled = Compiled(system_of(grow, look_elsewhere))
     memo = Memo(compiled)
