@@ -30,6 +30,7 @@ class NarratedStep:
     line: str
     by: str
     arrows: tuple[Arrow, ...]
+    is_routine: bool
     choices: list[str]
     """The labels of the run that made the call. The list is complete once the run has ended."""
 
@@ -37,7 +38,7 @@ class NarratedStep:
 _COLLECTED: ContextVar[list[NarratedStep] | None] = ContextVar("clusterproof narrated steps", default=None)
 
 
-def narrate(line: str, /, *, by: str = "", arrows: Sequence[Arrow] = ()) -> None:
+def narrate(line: str, /, *, by: str = "", arrows: Sequence[Arrow] = (), routine: bool = False) -> None:
     """Describe this step in one line, which traces show instead of the action's name.
 
         narrate(f"{who} pays", by="client", arrows=[Arrow("client", "bank", "pay 3")])
@@ -46,10 +47,11 @@ def narrate(line: str, /, *, by: str = "", arrows: Sequence[Arrow] = ()) -> None
         line: the description. It is no part of the state.
         by: the lane of the step in a sequence diagram.
         arrows: the messages that the diagram shows for the step.
+        routine: whether it only leads up to the next step of its lane, into which pictures then fold it.
     """
     collected, recorder = _COLLECTED.get(), current_recorder()
     if collected is not None and recorder is not None:
-        collected.append(NarratedStep(line, by, tuple(arrows), recorder.labels))
+        collected.append(NarratedStep(line, by, tuple(arrows), routine, recorder.labels))
 
 
 def is_narration_collected() -> bool:

@@ -23,7 +23,7 @@ from clusterproof.checker.render.phrases import (
     time_text,
     title,
 )
-from clusterproof.checker.render.steps.rows import arrow_text, lanes_of, shown_choices
+from clusterproof.checker.render.steps.rows import arrow_text, folded_steps, lanes_of, shown_choices
 from clusterproof.checker.results.trace import Trace, TraceStep
 from clusterproof.wording import limited
 
@@ -106,10 +106,12 @@ def sequence_diagram(trace: Trace) -> str:
     for lane in _lanes(trace):
         diagram.lane(lane)
     diagram.note_over_all([title(trace), *trace.initial])
-    repeated = loop_steps(trace)
+    repeated, folded = loop_steps(trace), folded_steps(trace)
     for number in range(1, len(trace.steps) + 1):
         if number in repeated[:1]:
             diagram.begin("loop forever")
+        if number in folded:
+            continue
         if trace.messages:
             _add_with_messages(diagram, trace, number)
         else:
@@ -223,7 +225,7 @@ def step_table(trace: Trace) -> str:
 
 def trace_markdown(trace: Trace) -> str:
     """Write a trace as Markdown: a sequence diagram if it is readable, else a table, and the explanation."""
-    if len(trace.steps) <= MAX_MESSAGES and len(_lanes(trace)) <= MAX_LANES:
+    if len(trace.steps) - len(folded_steps(trace)) <= MAX_MESSAGES and len(_lanes(trace)) <= MAX_LANES:
         steps, after = f"```mermaid\n{sequence_diagram(trace)}```\n", why_lines(trace)
     else:
         steps = f"**{markdown(title(trace))}**, {length_text(trace)}\n\n{step_table(trace)}"

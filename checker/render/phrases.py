@@ -21,6 +21,7 @@ RUN_KIND = "run"
 WITNESS_KINDS = frozenset({"reachable", "cover"})
 NOTHING_MORE = "From here on, nothing more happens."
 NO_WAY_BACK = "no way back"
+ONSET = "goes wrong from here"
 MAX_CHOICES = 30
 """A sentence names a step without choices that have more letters."""
 GUESS = "guess"
@@ -124,11 +125,18 @@ def mark(trace: Trace) -> str:
     return "<- reached" if trace.kind in WITNESS_KINDS else ""
 
 
+def flag_of(trace: Trace) -> tuple[int, str]:
+    """The step at which the flaw begins, with a few words for it; 0 if the trace marks no such step."""
+    if lost := trace.no_way_back:
+        return lost.step, NO_WAY_BACK + " since the wait" * lost.is_wait
+    return trace.onset, ONSET
+
+
 def mark_of_step(trace: Trace, number: int) -> str:
-    """What stands beside a step: `mark` for the last one, or that it leaves no way back."""
-    lost = trace.no_way_back
-    if lost and lost.step == number:
-        return f"<- {NO_WAY_BACK} since the wait before this step" if lost.is_wait else f"<- {NO_WAY_BACK}"
+    """What stands beside a step: its flag, or `mark` for the last one."""
+    flagged, flag = flag_of(trace)
+    if number and number == flagged:
+        return f"<- {flag}" + " before this step" * bool(trace.no_way_back and trace.no_way_back.is_wait)
     return mark(trace) if number == len(trace.steps) else ""
 
 

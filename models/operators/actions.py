@@ -12,9 +12,9 @@ from clusterproof.data_classes import define
 from clusterproof.errors import LANGUAGE_ERRORS, ImpureError, SpecError, UnsupportedStep
 from clusterproof.models.operators.api_server import NotModelledError
 from clusterproof.models.operators.model import Model
-from clusterproof.models.operators.narration import arrows_of, line_of
+from clusterproof.models.operators.narration import arrows_of, is_routine, line_of
 from clusterproof.models.operators.steps import environment, faults, reconciling
-from clusterproof.models.operators.steps.move import Lost, Move
+from clusterproof.models.operators.steps.move import Lost, Move, Refusal
 from clusterproof.models.operators.steps.postponing import Postponing
 from clusterproof.models.operators.steps.workloads import unready
 from clusterproof.models.operators.world import CannotFollowError, World
@@ -85,7 +85,7 @@ def _signs(m: Model, w: World) -> str:
         "deadline": any(each.deadline for each in w.delayed),
         "rest": environment.is_at_rest(m, w),
         "deleting": any(map(environment.is_being_deleted, w.objects)),
-        "loss": w.loss,
+        "loss": w.losses,
     }
     due_resources = dict.fromkeys(each.key[0] for each in w.events if environment.is_due(m, w, each.key[0]))
     return " ".join(["", *(word for word, holds in signs.items() if holds), *due_resources, ""])
@@ -120,14 +120,14 @@ class Stepper:
         """Choose one of the possible moves and apply it. sign: the flag that enables them; empty for none."""
         require(not sign or has_sign(s, sign))
         m, before = self.model, s.packed.world
-        w = before if before.loss is None else before._replace(loss=None)
+        w = before._replace(losses=()) if before.losses else before
         try:
             with as_errors():
                 moves = possible(m, w, *arguments)
             move = choose(map(_Option, moves)).move if not moves or moves[0].label else moves[0]
             with as_errors():
                 after = reconciling.canonical(m, move.world)
-            if self.allowed_steps and self.allowed_steps.get(w) != after._replace(loss=None):
+            if self.allowed_steps and self.allowed_steps.get(w) != after._replace(losses=()):
                 raise CannotFollowError(self.restriction_reason)  # noqa: TRY301
         except CannotFollowError as error:
             recorder = current_recorder()
@@ -138,7 +138,8 @@ class Stepper:
             self.on_move(w, move)
         if is_narration_collected():
             arrows = [evolve(each, text=m.masked(each.text)) for each in arrows_of(m, w, move)]
-            narrate(m.masked(line_of(m, w, move)), by="" if move.actor == "clock" else move.actor, arrows=arrows)
+            lane = "" if move.actor == "clock" else move.actor
+            narrate(m.masked(line_of(m, w, move)), by=lane, arrows=arrows, routine=is_routine(m, w, move))
 
 
 @contextmanager
@@ -219,6 +220,11 @@ def operator_component(stepper: Stepper) -> tuple[Component, dict[str, Action[..
         take(s, "run", _call_moves, None, "reply")
 
     @operator.fault
+    def refuse_write(s: OperatorState, code: Refusal) -> None:
+        """An admission policy refuses a write."""
+        take(s, "run", _call_moves, None, code)
+
+    @operator.fault
     def stale_restart(s: OperatorState) -> None:
         """One API server falls behind. The operator may restart later, and see this state again."""
         take(s, "", faults.replica_falls_behind)
@@ -228,7 +234,7 @@ def operator_component(stepper: Stepper) -> tuple[Component, dict[str, Action[..
         """A second process becomes the leader, while the first one finishes its reconcile."""
         take(s, "run", faults.second_leader)
 
-    known = (crash, lose_request, lose_reply, stale_restart, two_leaders)
+    known = (crash, lose_request, lose_reply, refuse_write, stale_restart, two_leaders)
     return operator, {each.name.replace("_", "-"): each for each in known}
 
 

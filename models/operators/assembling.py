@@ -101,6 +101,7 @@ def _model(scenario: Scenario, loader: Loader, kopf: Any) -> Model:
         makes_pods=any(map(may_read_pods, scenario.invariants)),
         ignored=scenario.ignore,
         may_stay=scenario.may_stay,
+        may_rebuild=scenario.may_rebuild,
         random_at_import=tuple(each for each in loader.random_variables if each not in scenario.ignore),
         handler_ids=kopf.handler_ids if kopf else {},
     )

@@ -91,6 +91,8 @@ def assumptions_of(m: Model, run: FaultFreeRun) -> Iterator[str]:
         yield f"ignored: {', '.join(m.ignored)}"
     if m.may_stay:
         yield f"these may stay after a deletion or an edit: {', '.join(m.may_stay)}"
+    if m.may_rebuild:
+        yield f"these may be deleted and made again: {', '.join(m.may_rebuild)}"
     yield from (each[0].lower() + each[1:].rstrip(".") for each in m.server.assumptions)
 
 

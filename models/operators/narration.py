@@ -9,20 +9,24 @@ from collections.abc import Iterator, Sequence
 from http import HTTPStatus
 from typing import Any
 
-from clusterproof.models.operators.api_server import Request, Response
+from clusterproof.models.operators.api_server import Objects, Request, Response, Stored
 from clusterproof.models.operators.model import Model
 from clusterproof.models.operators.oracle.comparable_state import body_of, fields_of
 from clusterproof.models.operators.oracle.patterns import shown
 from clusterproof.models.operators.running.outside import RAISED
 from clusterproof.models.operators.running.programs import PROGRAM
+from clusterproof.models.operators.steps.environment import is_being_deleted
 from clusterproof.models.operators.steps.move import Move
+from clusterproof.models.operators.steps.reconciling import REFUSALS, TIMEOUT, startable
 from clusterproof.models.operators.steps.requests import changes, read, request_title
 from clusterproof.models.operators.world import NO_OBJECT, Call, RunResult, ServiceCall, Sleep, Task, World, find_object
 from clusterproof.narrated_steps import Arrow
 from clusterproof.system import ChangedField
+from clusterproof.wording import limited
 
 SERVER = "API server"
 MAX_CHANGES = 4
+MAX_STALE_FIELDS = 2
 
 _KOPF_TASKS = {
     "ADDED": "kopf sees the new {}",
@@ -75,9 +79,19 @@ def _begin_line(m: Model, w: World, task: Task) -> str:
         return f"the timer {task.timer} fires for {title}"
     is_deleting = task.reason == "MODIFIED" and "deletionTimestamp" in json.loads(task.body)["metadata"]
     line = f"kopf sees that {title} is being deleted" if is_deleting else _KOPF_TASKS[task.reason].format(title)
+    if not _is_outdated(m, w, task):
+        return line
     present = find_object(w.objects, task.key)
-    is_old = task.reason != "DELETED" and (present is None or m.version_in(present.text) != m.version_in(task.body))
-    return line + " (outdated)" * is_old
+    really = _what_is_stale(m, Stored(*task.key, task.body), present) if present else "it is really gone"
+    return f"{line} (outdated: {really})"
+
+
+def _is_outdated(m: Model, w: World, task: Task) -> bool:
+    """Whether kopf's event shows an object that has changed since."""
+    if task.reason not in _KOPF_TASKS or task.reason == "DELETED":
+        return False
+    present = find_object(w.objects, task.key)
+    return present is None or m.version_in(present.text) != m.version_in(task.body)
 
 
 def _call_line(m: Model, w: World, move: Move, call: Call) -> str:
@@ -88,7 +102,7 @@ def _call_line(m: Model, w: World, move: Move, call: Call) -> str:
     if move.lost == "request":
         return f"{place}: {asked} -> the request is lost"
     outcome = _outcome(m, w, move, call)
-    return f"{place}: {asked} -> {outcome}" + ", but the reply is lost" * bool(move.lost)
+    return f"{place}: {asked} -> {outcome}" + ", but the reply is lost" * (move.lost == "reply")
 
 
 def _request_text(m: Model, move: Move, call: Call) -> str:
@@ -106,7 +120,7 @@ def _request_text(m: Model, move: Move, call: Call) -> str:
 
 
 def _outcome(m: Model, w: World, move: Move, call: Call) -> str:
-    reply = move.reply or Response(504, "")
+    reply = move.reply or REFUSALS.get(move.lost, TIMEOUT)
     if isinstance(call.request, ServiceCall):
         return f"raises {reply.text}" if reply.code == RAISED else reply.text[:40] or "ok"
     if not move.exchanges:
@@ -118,10 +132,49 @@ def _outcome(m: Model, w: World, move: Move, call: Call) -> str:
     live = read(m, w.objects, request)
     if live == reply:
         return f"{outcome} (cache)"
-    return (
-        f"{outcome} (stale cache)"
-        if _api_outcome(live) == outcome
-        else f"{outcome} (stale cache; really {_api_outcome(live)})"
+    if _api_outcome(live) != outcome:
+        return f"{outcome} (stale cache; really {_api_outcome(live)})"
+    seen, real = (_objects_in(m, request, each) for each in (reply, live))
+    key, old, new = changes(seen, real)[0]
+    really = _what_is_stale(m, old, new) if old and new else "is really gone" if old else "is missing"
+    return f"{outcome} (stale cache: {f'{m.title(key)} ' * ('items' in reply.body())}{really})"
+
+
+def _objects_in(m: Model, request: Request, reply: Response) -> Objects:
+    """The objects in the reply to a read."""
+    kind = m.target(request).kind
+    assert kind is not None
+    bodies = reply.body().get("items", [reply.body()])
+    return tuple(
+        Stored(kind.resource, each["metadata"].get("namespace", ""), each["metadata"]["name"], json.dumps(each))
+        for each in bodies
+    )
+
+
+def _what_is_stale(m: Model, seen: Stored, real: Stored) -> str:
+    """The fields that the operator has read, with their true values. Those of the spec come first."""
+    if m.uid_in(seen.text) != m.uid_in(real.text):
+        return "an earlier object of this name" + ", which was being deleted" * is_being_deleted(seen)
+    old, new = (dict(_leaves(body_of(m, each), "")) for each in (seen, real))
+    paths = sorted((at for at in old | new if old.get(at) != new.get(at)), key=lambda at: not at.startswith(".spec"))
+    fields = [f"{at} is {old.get(at, 'unset')}, really {new.get(at, 'unset')}" for at in paths]
+    return "; ".join(limited(fields, MAX_STALE_FIELDS, "more fields")) or "an earlier resourceVersion"
+
+
+def is_routine(m: Model, before: World, move: Move) -> bool:
+    """Whether a move only leads up to a write: the start of a task, a read that is not stale, or news for the cache.
+
+    If another task may come in between, the moment of a read matters.
+    """
+    if move.actor == "cache":
+        return True
+    if move.task is None or move.lost or move.ended or len(move.world.runs) > 1 or startable(m, move.world):
+        return False
+    if move.call is None:
+        return not _is_outdated(m, before, move.task)
+    return any(
+        each.request.method == "GET" and each.response == read(m, before.objects, each.request)
+        for each in move.exchanges
     )
 
 
@@ -161,7 +214,7 @@ def arrows_of(m: Model, before: World, move: Move) -> list[Arrow]:
         return [outgoing]
     return [
         outgoing,
-        Arrow(to, move.actor, _outcome(m, before, move, move.call).removesuffix(" (cache)"), bool(move.lost)),
+        Arrow(to, move.actor, _outcome(m, before, move, move.call).removesuffix(" (cache)"), move.lost == "reply"),
     ]
 
 

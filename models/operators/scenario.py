@@ -82,6 +82,7 @@ class Scenario:
     ignore: tuple[str, ...] = field(converter=_names)
     without: tuple[str, ...] = field(converter=_names)
     may_stay: tuple[str, ...] = field(converter=_names)
+    may_rebuild: tuple[str, ...] = field(converter=_names)
 
     @property
     def is_imported_anew(self) -> bool:

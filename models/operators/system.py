@@ -29,7 +29,6 @@ from clusterproof.models.operators.narration import objects_shown, worth_showing
 from clusterproof.models.operators.oracle.counting import what_is_counted
 from clusterproof.models.operators.oracle.fault_free import FaultFreeRun
 from clusterproof.models.operators.oracle.oracle import Oracle
-from clusterproof.models.operators.oracle.stale_pods import note_stale_pods
 from clusterproof.models.operators.oracle.waiting import ends_in_errors, misled_loop
 from clusterproof.models.operators.pasting import Trial, with_later_advice
 from clusterproof.models.operators.scenario import GivenManifests, Scenario, UserStep
@@ -64,6 +63,7 @@ def operator_system(
     ignore: Sequence[str] = (),
     without: Sequence[str] = (),
     may_stay: Sequence[str] = (),
+    may_rebuild: Sequence[str] = (),
 ) -> System[OperatorState]:
     """Return a system that runs an operator's own code against a model of the API server. Raises SpecError.
 
@@ -85,8 +85,8 @@ def operator_system(
         outside: stand-ins for services, programs and functions; see `help(clusterproof.operators)`.
         files: a local file or folder for each path that the operator reads in its container. "<scratch>" is an empty
             place to write, as is that of `tempfile`. Its contents are not part of the state, and survive a crash.
-        faults: how often crash, lose-request, lose-reply, stale-restart and two-leaders may happen; default: the
-            first three once each. For a function, stale-restart needs `cached`.
+        faults: how often crash, lose-request, lose-reply, refuse-write, stale-restart and two-leaders may happen;
+            default: the first three once each. For a function, stale-restart needs `cached`.
         invariants: functions that return a bool or use `assert`. They get the objects, and in a parameter `outside`
             the fields of the services. An object outside the namespace of the first step is "Secret/default/db", and
             one of a custom kind whose name is in use is "Secret.example.com/db".
@@ -94,6 +94,7 @@ def operator_system(
             "Database/*.status.attempts"; also global variables, keys of a memo, and local variables of daemons.
         without: the ids of handlers, daemons and background tasks to leave out.
         may_stay: objects and fields that are meant to outlast a deletion or an edit. A fault must not change them.
+        may_rebuild: objects that the operator deletes and makes again on purpose, to recover from a fault.
     """
     here = Path(sys._getframe(1).f_globals.get("__file__") or "-").resolve().parent  # noqa: SLF001  # pyright: ignore[reportPrivateUsage]
     scenario = Scenario(
@@ -113,6 +114,7 @@ def operator_system(
         ignore=ignore,
         without=without,
         may_stay=may_stay,
+        may_rebuild=may_rebuild,
     )
     system = _advised_system(scenario, USUAL_FAULTS if faults is None else faults)
     return evolve(system, named_faults=tuple(faults or ()))
@@ -153,7 +155,6 @@ def _system(
         raise SpecError(
             f"there is no fault {unknown[0]}.\n  write some of {', '.join(known)}; for a lagging cache, cached=True"
         )
-    note_stale_pods(oracle.reference_run, oracle.blind_spots)
     STEPPERS[operator] = weakref.ref(stepper)
     components = [operator, *other_components(stepper)]
     return System(
@@ -177,6 +178,7 @@ def _system(
             machinery=[action for each in components for action in each.actions if not action.fault],
             tidy=worth_showing,
             diagnose=properties.diagnose,
+            onset=properties.onset,
             show=lambda s: objects_shown(m, s.packed.world),
         ),
     )

@@ -200,10 +200,23 @@ class Event(NamedTuple):
 
 
 class Loss(NamedTuple):
-    """The last step deleted a claim or a Secret of a living owner, or filled a Secret with new random data."""
+    """The last step of the operator deleted an object, or filled a Secret with new random data."""
 
     key: Key
-    overwritten: bool
+    group: str
+    """What the name was generated from, or else the name."""
+    is_data: bool
+    """Whether it is a claim or a Secret of a living owner."""
+    overwritten: bool = False
+
+
+class OldConfiguration(NamedTuple):
+    """A ConfigMap or a Secret that has changed, or gone, since a running pod started."""
+
+    pod: Key
+    source: Key
+    content: str
+    """A hash of the data with which the pod started."""
 
 
 class Field(NamedTuple):
@@ -249,7 +262,8 @@ class World(NamedTuple):
     """Whether the user has taken every step at rest, so that the operator has seen each one alone."""
     owed: tuple[int, ...] = ()
     """The indexes of the expected calls that must still arrive. None are owed after a step that did not wait."""
-    loss: Loss | None = None
+    losses: tuple[Loss, ...] = ()
+    old_configurations: frozenset[OldConfiguration] = frozenset()
     salt: int = 0
     """Changes all generated ids. It is 0, except in the runs that find out which fields are random."""
 

@@ -3,9 +3,10 @@
 from __future__ import annotations
 
 from collections.abc import Sequence
+from itertools import pairwise
 
 from clusterproof.checker.render.escape import printable
-from clusterproof.checker.render.phrases import UNSET, step_text
+from clusterproof.checker.render.phrases import UNSET, flag_of, step_text
 from clusterproof.checker.results.trace import Change, Message, Trace, TraceStep
 
 MAX_NAMED = 3
@@ -27,18 +28,32 @@ def lanes_of(trace: Trace, steps: Sequence[TraceStep]) -> list[str]:
 
 def rows_of(trace: Trace) -> list[list[int]]:
     """The numbers of the steps in each row; the first row is the start."""
+    folded = folded_steps(trace)
     ends = {0, trace.loop_from, *(number for each in trace.messages for number in (each.sent, each.ended))}
-    if trace.no_way_back:  # that step has a row of its own
-        ends |= {trace.no_way_back.step - 1, trace.no_way_back.step}
+    if flagged := flag_of(trace)[0]:  # that step has a row of its own
+        ends |= {flagged - 1, flagged}
     false = set(trace.false_in)
     rows = [[0]]
     for number, step in enumerate(trace.steps, start=1):
         keeps_claim = (number - 1 in false) == (number - 2 in false)
-        if number - 1 not in ends and keeps_claim and _leads_up_to(trace.steps[number - 2], step):
+        is_local = number - 1 not in ends and keeps_claim and _leads_up_to(trace.steps[number - 2], step)
+        if is_local or number - 1 in folded:
             rows[-1].append(number)
         else:
             rows.append([number])
     return rows
+
+
+def folded_steps(trace: Trace) -> set[int]:
+    """The routine steps that share the row of a later step. If another lane comes in between, the last one is shown."""
+    folded: set[int] = set()
+    lanes: set[str] = set()
+    for number, (step, following) in enumerate(pairwise(trace.steps), start=1):
+        lanes = lanes | {step.process} if step.is_routine else set()
+        leads_on = following.is_routine or (following.process in lanes and not following.fault)
+        if step.is_routine and leads_on and number != trace.loop_from:
+            folded.add(number)
+    return folded
 
 
 def _leads_up_to(earlier: TraceStep, step: TraceStep) -> bool:
@@ -56,11 +71,16 @@ def _private(step: TraceStep) -> list[tuple[str, Change]]:
     return [(name.removeprefix(f"{own}."), each) for name, each in named if name.startswith(f"{own}.")]
 
 
+def span_text(row: Sequence[int]) -> str:
+    """The numbers of the steps in a row."""
+    return f"{row[0]}-{row[-1]}" if row[1:] else str(row[0] or "start")
+
+
 def caption(trace: Trace, row: Sequence[int]) -> str:
     """The steps of a row, and the values that they give to private variables."""
     names: list[str] = []
     values: dict[str, str] = {}
-    for number in row:
+    for number in row[-1:] if trace.steps[row[0] - 1].is_routine else row:
         step = trace.steps[number - 1]
         if len(row) <= MAX_NAMED or number in (row[0], row[-1]) or step.choices:
             names.append(_call(trace, number))

@@ -3,13 +3,23 @@
 from __future__ import annotations
 
 from collections.abc import Iterable, Iterator, Sequence
-from textwrap import shorten
+from textwrap import shorten, wrap
 
 from clusterproof.checker.render.escape import printable
 from clusterproof.checker.render.fixes import fix_rows
 from clusterproof.checker.render.focus import initial_in_focus, is_event
 from clusterproof.checker.render.outages.text import outage_lines
-from clusterproof.checker.render.phrases import change_cells, claim_of, code_rows, ending, reasons, step_text, time_text
+from clusterproof.checker.render.phrases import (
+    change_cells,
+    claim_of,
+    code_rows,
+    ending,
+    mark_of_step,
+    reasons,
+    step_text,
+    time_text,
+)
+from clusterproof.checker.render.steps.rows import folded_steps, rows_of, span_text
 from clusterproof.checker.render.text import Printed, execution_lines
 from clusterproof.checker.reports.terminal.layout import Terminal
 from clusterproof.checker.results.cell import WORKER_LOST
@@ -244,15 +254,21 @@ def step_lines(trace: Trace, space: int) -> list[str]:
     kept, timed = _shown_steps(trace), any(step.at_seconds is not None for step in trace.steps)
     starts = (f"At the start: {printable(line)}" for line in initial_in_focus(trace)[:MAX_INITIAL])
     lines = [shorten(each, MAX_START_LETTERS, placeholder=" ...") for each in starts]
-    for number, step in enumerate(trace.steps, start=1):
-        if number in kept:
-            time = f"{time_text(step.at_seconds):>5}  " if timed else ""
-            text = f"{number:>2}  {time}{step_text(step)}"
-            change = f"   {change_cells(step.changes[0])}" if step.changes else ""
-            lines.append(text + change if len(text + change) <= space else text)
-        elif number - 1 in kept or number == 1:
-            skipped = min([k for k in kept if k > number], default=len(trace.steps) + 1) - number
-            lines.append(f"    ... {counted(skipped, 'more step')}, shown with -v")
+    spans = {row[-1]: row for row in rows_of(trace)[1:] if trace.steps[row[0] - 1].is_routine}
+    labels = {number: span_text(spans.get(number, [number])) for number in sorted(kept)}
+    width, last = max([2, *map(len, labels.values())]), 0
+    for number, label in labels.items():
+        step, first = trace.steps[number - 1], spans.get(number, [number])[0]
+        if first > last + 1:
+            lines.append(f"{'':{width}}  ... {counted(first - last - 1, 'more step')}, shown with -v")
+        time = f"{time_text(step.at_seconds):>5}  " if timed else ""
+        text, last = f"{label:>{width}}  {time}{step_text(step)}", number
+        change = f"   {change_cells(step.changes[0])}" if step.changes else ""
+        if number == trace.onset:
+            text += f"   {mark_of_step(trace, number)}"
+        elif len(text + change) <= space:
+            text += change
+        lines += wrap(text, space, subsequent_indent=" " * (width + 4), break_on_hyphens=False) if step.line else [text]
     return [*lines, *filter(None, [ending(trace)])]
 
 
@@ -260,13 +276,15 @@ def _shown_steps(trace: Trace) -> set[int]:
     """The numbers of the steps on the first screen: causes, the user's own, and those that made the claim false."""
     count = len(trace.steps)
     is_log = all(step.line for step in trace.steps)
-    if count <= (MAX_LOG_LINES if is_log else MAX_STEPS):
-        return {*range(1, count + 1)}
     causes = [n for n, step in enumerate(trace.steps, start=1) if is_event(step)]
     if is_log:
-        near = [n + apart for apart in (0, -1, 1, -2, 2) for n in causes if 1 <= n + apart <= count]
-        last = range(count, 0, -1)
-        return {*[*dict.fromkeys([*causes, *last[:4], *near, *last])][: MAX_LOG_LINES - 3]}
+        rows = sorted({*range(1, count + 1)} - folded_steps(trace))
+        marked = [at for at, number in enumerate(rows) if number in causes or number == trace.onset]
+        near = [rows[at + apart] for apart in (0, -1, 1, -2, 2) for at in marked if 0 <= at + apart < len(rows)]
+        ranked = dict.fromkeys([count, *near[: len(marked)], *rows[:-5:-1], *near, *reversed(rows)])
+        return {*rows} if len(rows) <= MAX_LOG_LINES else {*[*ranked][: MAX_LOG_LINES - 3]}
+    if count <= MAX_STEPS:
+        return {*range(1, count + 1)}
     since = sorted({witness.since_step for witness in trace.why.witnesses} - {0}) if trace.why else []
     own = (n for n, step in enumerate(trace.steps, start=1) if step.is_own and n not in causes)
     lost = [trace.no_way_back.step] if trace.no_way_back and trace.no_way_back.step not in causes else []

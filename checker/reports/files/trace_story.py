@@ -12,11 +12,11 @@ from attrs import evolve
 from clusterproof.checker.render.html.document import Facts, Frame, Story
 from clusterproof.checker.render.layouts import trace_layout
 from clusterproof.checker.render.phrases import (
-    NO_WAY_BACK,
     RUN_KIND,
     WITNESS_KINDS,
     change_cells,
     ending,
+    flag_of,
     loop_steps,
     reasons,
     starved_text,
@@ -44,9 +44,9 @@ def trace_story(trace: Trace, replay: str, whole: Compiled) -> Story:
     frames += [frame_of(step, state) for step, state in zip(trace.steps, states[1:], strict=True)]
     for number in loop_steps(trace) if trace.is_whole else ():
         frames[number] = evolve(frames[number], who=f"{frames[number].who} (repeats forever)".lstrip())
-    if lost := trace.no_way_back:
-        flag = f"{NO_WAY_BACK} since the wait before it" if lost.is_wait else NO_WAY_BACK
-        frames[lost.step] = evolve(frames[lost.step], who=f"{frames[lost.step].who} ({flag})".lstrip())
+    flagged, flag = flag_of(trace)
+    if flagged:
+        frames[flagged] = evolve(frames[flagged], who=f"{frames[flagged].who} ({flag})".lstrip())
     facts: Facts = tuple(
         (heading.capitalize(), tuple(lines)) for heading, lines in (*summary_rows(trace), *reasons(trace))
     )

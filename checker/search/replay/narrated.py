@@ -32,7 +32,11 @@ def narrated(compiled: Compiled, row: str, step_name: StepName) -> NarratedStep 
 
 def with_line(step: TraceStep, narration: NarratedStep | None) -> TraceStep:
     """The step with its own line and lane, if it has them."""
-    return step if narration is None else attrs.evolve(step, line=narration.line, process=narration.by or step.process)
+    if narration is None:
+        return step
+    return attrs.evolve(
+        step, line=narration.line, process=narration.by or step.process, is_routine=narration.is_routine
+    )
 
 
 def arrows_of(steps: Sequence[NarratedStep | None]) -> tuple[Message, ...]:

@@ -214,6 +214,7 @@ _HANDLERS: dict[str, dict[str, Callable[[Exchange], Handled]]] = {
     "finalize": {"update": writes.update},
     "scale": {"get": subresources.get_scale, "update": subresources.set_scale, "patch": subresources.set_scale},
     "log": {"get": subresources.get_log},
+    "binding": {"create": subresources.bind},
     "eviction": {"create": subresources.evict},
 }
 """The handlers by subresource and verb."""

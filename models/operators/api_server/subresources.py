@@ -1,6 +1,6 @@
-"""The subresources that are not the object itself: the scale of a workload, the log and the eviction of a pod.
+"""The subresources that are not the object itself: the scale of a workload; the log, binding and eviction of a pod.
 
-Source: ScaleREST in pkg/registry/apps/*/storage, pkg/registry/core/pod/storage/eviction.go
+Source: ScaleREST in pkg/registry/apps/*/storage, pkg/registry/core/pod/storage
 """
 
 from __future__ import annotations
@@ -14,14 +14,19 @@ from clusterproof.models.kubernetes.api.rest.selection import selector_text
 from clusterproof.models.kubernetes.api.rest.values import Body, Json, text_of, value_at
 from clusterproof.models.kubernetes.manifests.patches import merged
 from clusterproof.models.operators.api_server.deletion import delete
-from clusterproof.models.operators.api_server.etcd import find_all
+from clusterproof.models.operators.api_server.etcd import find_all, with_stored
 from clusterproof.models.operators.api_server.exchange import Exchange, Handled
 from clusterproof.models.operators.api_server.messages import Response
 from clusterproof.models.operators.api_server.writes import check_patch_type, patched, replace
 
+SCHEDULER = "kube-scheduler"
+
 _METADATA = ("name", "namespace", "uid", "resourceVersion", "creationTimestamp")
 _PATHS = {"specReplicasPath": ".spec.replicas", "statusReplicasPath": ".status.replicas"}
 _SCALE = "autoscaling.v1.Scale"
+_CREATED = Response(
+    201, text_of({"apiVersion": "v1", "kind": "Status", "metadata": {}, "status": "Success", "code": 201})
+)
 
 
 def get_scale(x: Exchange) -> Handled:
@@ -78,11 +83,20 @@ def get_log(x: Exchange) -> Handled:
     return x.objects, Response(200, "")
 
 
+def bind(x: Exchange) -> Handled:
+    """POST of a Binding. The condition PodScheduled is left to the write of the status that follows."""
+    if x.request.agent != SCHEDULER:
+        raise errors.NotModelledError("a scheduler of your own is not modelled")
+    stored = x.existing()
+    pod = stored.body()
+    pod["spec"]["nodeName"], pod["metadata"]["resourceVersion"] = value_at(x.sent(), "target.name"), x.fresh.version
+    return with_stored(x.objects, x.to_store(pod, stored.managers)), _CREATED
+
+
 def evict(x: Exchange) -> Handled:
     """POST of an Eviction."""
     if find_all(x.objects, "poddisruptionbudgets.policy", x.namespace):
         raise errors.NotModelledError("an eviction in a namespace with a PodDisruptionBudget is not modelled")
     options = text_of(value_at(x.sent(), "deleteOptions") or {})
     objects, _ = delete(evolve(x, request=x.request._replace(body=options), subresource=""))
-    status = {"apiVersion": "v1", "kind": "Status", "metadata": {}, "status": "Success", "code": 201}
-    return objects, Response(201, text_of(status))
+    return objects, _CREATED

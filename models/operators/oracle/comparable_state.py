@@ -13,8 +13,17 @@ from clusterproof.errors import SpecError
 from clusterproof.models.kubernetes.api.rest.values import Body
 from clusterproof.models.operators.api_server import Stored
 from clusterproof.models.operators.model import Model
-from clusterproof.models.operators.steps.workloads import BECOME_READY, REVISION_ANNOTATION
+from clusterproof.models.operators.oracle.patterns import Difference
+from clusterproof.models.operators.steps.configuration import read_only_at_start
+from clusterproof.models.operators.steps.environment import is_being_deleted
+from clusterproof.models.operators.steps.workloads import BECOME_READY, NODE, PODS, REVISION_ANNOTATION
 from clusterproof.models.operators.world import VERSION, World
+
+OLD_CONFIGURATION = "oldConfiguration"
+"""An added field of a pod: the ConfigMaps and Secrets that have changed since its start.
+
+Each has the value True if the pod cannot see the change, and False if the kubelet updates its files.
+"""
 
 _BOOKKEEPING = ("resourceVersion", "generation", "creationTimestamp", "managedFields", "deletionGracePeriodSeconds")
 _KOPF_ANNOTATION = re.compile(r"kopf\.zalando\.org/|/(last-handled-configuration|kopf-managed|touch-dummy)")
@@ -34,6 +43,11 @@ def comparable_state(m: Model, w: World) -> tuple[Body, Body]:
             body.get("status", {}).pop(name, None)  # whether those handlers ran at all depends on the timing
         if stored.resource in BECOME_READY and any(e.targets(stored.key) and "status" in e.body for e in edits):
             body.pop("status", None)  # it depends on whether the user came before the kubelet or the controller
+        if stored.resource in BECOME_READY and is_being_deleted(stored):
+            body.pop("status", None)  # it depends on whether the deletion came before them
+        if stored.resource == PODS:
+            changed = (each.source for each in w.old_configurations if each.pod == stored.key)
+            body[OLD_CONFIGURATION] = {m.title(key): key in read_only_at_start(stored) for key in sorted(changed)}
         if stored.key in w.applied:
             statuses[title] = {"status": body.pop("status", {})}
         elif body.get("status") == {}:
@@ -42,6 +56,11 @@ def comparable_state(m: Model, w: World) -> tuple[Body, Body]:
             raise SpecError(f"objects of two groups are called {title}, but only after a fault or a race")
     things |= {service.title: fields_of(written) for service, written in zip(m.services, w.outside, strict=True)}
     return _without_ignored(things, "", m.ignored), _without_ignored(statuses, "", m.ignored)
+
+
+def is_newer_configuration(difference: Difference) -> bool:
+    """Whether a pod has the present ConfigMap or Secret, unlike that of another run. That is never wrong."""
+    return difference.path[1:2] == (OLD_CONFIGURATION,) and difference.actual is None
 
 
 def removed_fields(m: Model, w: World) -> Iterator[tuple[tuple[str, ...], str]]:
@@ -88,6 +107,8 @@ def body_of(m: Model, stored: Stored) -> Body:
         metadata["deletionTimestamp"] = "set"
     if stored.resource == "deployments.apps":
         metadata.get("annotations", {}).pop(REVISION_ANNOTATION, None)
+    if stored.resource == PODS and body["spec"].get("nodeName") == NODE:
+        del body["spec"]["nodeName"]
     annotations = metadata.pop("annotations", {}).items()
     if kept := {k: v for k, v in annotations if not (_KOPF_ANNOTATION.search(k) or _looks_like_progress(m, v))}:
         metadata["annotations"] = kept

@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 import ast
-from collections.abc import Iterator, Sequence
+from collections.abc import Callable, Iterator, Sequence
 from itertools import pairwise
 from typing import NamedTuple
 
@@ -32,6 +32,8 @@ class Plan(NamedTuple):
 
     batched: frozenset[int] = frozenset()
     """The step counts after which the user goes on at once, so that the operator sees several steps as one."""
+    awaits_objects: bool = False
+    """Whether such a user still waits for the object of an edit or a deletion. Otherwise that step is left out."""
     skipped: frozenset[int] = frozenset()
     """The indexes of the steps that are left out."""
     backwards: bool = False
@@ -107,8 +109,12 @@ class FaultFreeRun:
         return 0
 
     def _user_acts(self) -> None:
-        m, w = self.model, self.world
-        at = self.plan.order[w.done] if self.plan.order else w.done
+        m = self.model
+        at = self.plan.order[self.world.done] if self.plan.order else self.world.done
+        if at not in self.plan.skipped and (self.plan.awaits_objects or m.script[at].verb == "apply"):
+            # Between tasks, because a race with a running task must not count as an expected end.
+            self._run_to_rest(or_until=lambda w: not w.runs and environment.is_possible(w, m.script[at]))
+        w = self.world
         moves = [] if at in self.plan.skipped else environment.user_sends(m, w, m.script[at])
         if not moves:
             self.missing += [at] * (at not in self.plan.skipped)
@@ -126,9 +132,9 @@ class FaultFreeRun:
         if not self.is_endless:
             self.rests[self.world.done] = self.world
 
-    def _run_to_rest(self) -> None:
+    def _run_to_rest(self, or_until: Callable[[World], bool] = lambda _: False) -> None:
         begun = 0
-        while not environment.is_at_rest(self.model, self.world):
+        while not (or_until(self.world) or environment.is_at_rest(self.model, self.world)):
             stop_if_overdue()
             move = next(self._enabled_moves(begun))
             begun += move.task is not None and move.call is None
@@ -166,7 +172,7 @@ class FaultFreeRun:
         return bool(description_of(m, calls[-1].request)) and not any(each.place in lost for each in calls)
 
     def _take(self, move: Move) -> None:
-        self.world = reconciling.canonical(self.model, move.world._replace(loss=None))
+        self.world = reconciling.canonical(self.model, move.world._replace(losses=()))
         self.moves.append(move._replace(world=self.world))
 
 

@@ -12,7 +12,7 @@ from attrs import field
 from clusterproof.data_classes import define
 from clusterproof.models.operators.api_server import Key, Stored
 from clusterproof.models.operators.model import UserCommand
-from clusterproof.models.operators.oracle.comparable_state import body_of, comparable_state, may_stay
+from clusterproof.models.operators.oracle.comparable_state import OLD_CONFIGURATION, body_of, comparable_state, may_stay
 from clusterproof.models.operators.oracle.ends import Ends
 from clusterproof.models.operators.oracle.fault_free import Plan
 from clusterproof.models.operators.oracle.patterns import Difference, differences
@@ -21,6 +21,7 @@ from clusterproof.models.operators.steps.requests import changes
 from clusterproof.models.operators.world import World, find_object
 
 CLAIM = "PersistentVolumeClaim/"
+_RECORDS = (("status",), (OLD_CONFIGURATION,))
 
 
 @define(eq=False, slots=False)
@@ -32,7 +33,7 @@ class Leftovers:
 
     def of(self, w: World) -> list[Difference]:
         """The objects, entries and changed values that the deleted objects have left in a world."""
-        key = w.objects, w.outside, w.done
+        key = w.objects, w.outside, w.done, w.old_configurations
         if key not in self._found:
             plan = self._plan_without_deleted(w)
             self._found[key] = self._extra(w, plan) if plan.skipped else []
@@ -110,7 +111,7 @@ class Leftovers:
             each
             for each in differing
             if each.actual is not None
-            and (each.path[0] in services or not (each.path[1:2] == ("status",) or self._is_emptied(w, each)))
+            and (each.path[0] in services or not (each.path[1:2] in _RECORDS or self._is_emptied(w, each)))
         ]
         kept = self._kept_objects(w, {each.path[0] for each in extra if len(each.path) == 1})
         # A living object's entry, such as a port, may have another name because the deleted object came first.

@@ -8,7 +8,9 @@ from clusterproof.models.operators.api_server import Request, Response
 from clusterproof.models.operators.world import Call, RunResult, Task, World
 
 Actor = Literal["user", "operator", "old leader", "cache", "garbage collector", "workloads", "clock", "API server"]
-Lost = Literal["", "request", "reply"]
+Refusal = Literal[403, 422]
+Lost = Literal["", "request", "reply"] | Refusal
+"""What a call loses. With a status code, a policy refuses the write, which then has no effect."""
 
 
 class Exchange(NamedTuple):
@@ -16,7 +18,7 @@ class Exchange(NamedTuple):
 
     request: Request
     response: Response | None
-    """None if the request was lost."""
+    """None if the request was lost, or refused by a fault."""
     cached: bool = False
 
 

@@ -6,18 +6,19 @@ import json
 import zlib
 
 from clusterproof.errors import SpecError
+from clusterproof.models.kubernetes.api.rest.errors import StatusError
 from clusterproof.models.operators.advice import as_stop, stop
 from clusterproof.models.operators.api_server import Key, Request, Response
 from clusterproof.models.operators.model import Model
 from clusterproof.models.operators.running.outside import service_for
 from clusterproof.models.operators.running.programs import PROGRAM
 from clusterproof.models.operators.running.rerun import Progress
-from clusterproof.models.operators.steps.data_loss import with_losses
 from clusterproof.models.operators.steps.delayed import running_daemons, updated
 from clusterproof.models.operators.steps.deliveries import delivered
 from clusterproof.models.operators.steps.environment import MAX_CLOCK_JUMPS, is_at_rest, is_environment_idle, is_idle
 from clusterproof.models.operators.steps.faults import start_process
 from clusterproof.models.operators.steps.invented_fields import with_accepted_fields
+from clusterproof.models.operators.steps.losses import with_losses
 from clusterproof.models.operators.steps.move import Exchange, Lost, Move
 from clusterproof.models.operators.steps.requests import mark_changed, read, request_title, send_request
 from clusterproof.models.operators.world import (
@@ -38,8 +39,16 @@ from clusterproof.models.operators.world import (
 
 MAX_QUEUED = 60
 
-_STATUS = {"kind": "Status", "apiVersion": "v1", "metadata": {}, "status": "Failure", "code": 504, "reason": "Timeout"}
-TIMEOUT = Response(504, json.dumps(_STATUS | {"message": "Timeout: request did not complete within requested timeout"}))
+
+def _failure(code: int, reason: str, message: str) -> Response:
+    return Response(code, json.dumps(StatusError(code, reason, message).status))
+
+
+TIMEOUT = _failure(504, "Timeout", "Timeout: request did not complete within requested timeout")
+REFUSALS: dict[Lost, Response] = {
+    403: _failure(403, "Forbidden", "an admission policy denied the request"),
+    422: _failure(422, "Invalid", "an admission policy denied the request"),
+}
 _EXCLUSIVE = ("startup", "index")
 _OVERLAP_MESSAGE = "reconciles that overlap change global variables; to assume that none overlap, write workers=1"
 
@@ -159,7 +168,7 @@ def call(m: Model, w: World, at: int, lost: Lost = "") -> list[Move]:
     elif lost and not _may_be_lost(m, asked, lost):
         return []
     try:
-        after, answer = (w, None) if lost == "request" else _answer(m, w, at, asked)
+        after, answer = _answer(m, w, at, asked) if lost in ("", "reply") else (w, None)
     except SpecError as error:
         known = as_stop(error)
         advice = known.advice or ("" if "\n" in known else asked.advice)
@@ -168,8 +177,8 @@ def call(m: Model, w: World, at: int, lost: Lost = "") -> list[Move]:
     exchanges = (Exchange(request, answer, is_cached(m, asked)),) if isinstance(request, Request) and is_api else ()
     if is_api and after.objects is not w.objects:
         after = _with_results(with_losses(m, w, after, run, asked), run.start.task.key, asked.results)
-    after = after if lost == "request" else delivered(m, after, request)
-    reply = TIMEOUT if lost or answer is None else answer
+    after = after if answer is None else delivered(m, after, request)
+    reply = REFUSALS.get(lost, TIMEOUT) if lost or answer is None else answer
     after, ended = _until_next_call(m, _with_reply(after, at, reply, is_lost=bool(lost)), at)
     actor = "operator" if run.old_cache is None else "old leader"
     label = call_title(m, asked)
@@ -201,6 +210,13 @@ def _with_results(w: World, key: Key, names: tuple[str, ...]) -> World:
 
 def _may_be_lost(m: Model, asked: Call, lost: Lost) -> bool:
     request = asked.request
+    if lost in REFUSALS:  # kopf takes a 422 for a conflict, which would refute every operator with a finalizer
+        return (
+            isinstance(request, Request)
+            and request.method != "GET"
+            and "://" not in request.path
+            and request.agent != "kopf"
+        )
     if isinstance(request, Request):
         return not (is_cached(m, asked) or (lost == "reply" and _never_loses_reply(request)))
     return isinstance(request, ServiceCall) and request.may_fail

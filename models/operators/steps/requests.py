@@ -17,6 +17,7 @@ from itertools import count
 from clusterproof.errors import SpecError
 from clusterproof.models.operators.api_server import Fresh, Key, NotModelledError, Objects, Request, Response, Stored
 from clusterproof.models.operators.model import Model
+from clusterproof.models.operators.steps.configuration import old_configurations
 from clusterproof.models.operators.steps.counters import with_constant
 from clusterproof.models.operators.world import CannotFollowError, Event, World, find_object, without_times
 
@@ -125,7 +126,7 @@ def _with_objects(m: Model, w: World, objects: Objects) -> World:
     changed = [
         each for each in changes(w.objects, objects) if not (each[1] and each[2] and each[1].text == each[2].text)
     ]
-    w = w._replace(objects=objects)
+    w = w._replace(objects=objects, old_configurations=old_configurations(w, objects))
     for key, old, new in changed:
         if not m.operator.watches(key[0]):
             continue

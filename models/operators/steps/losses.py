@@ -1,4 +1,4 @@
-"""Records when the operator destroys a claim or a Secret whose owner still exists."""
+"""Records when the operator deletes an object, or destroys the data of a Secret."""
 
 from __future__ import annotations
 
@@ -12,23 +12,30 @@ DATA_RESOURCES = ("persistentvolumeclaims", "secrets")
 
 
 def with_losses(m: Model, before: World, w: World, run: Run, asked: Call) -> World:
-    """Record the data that a call destroyed, and the implicit owner of data that it created without an owner."""
+    """Record what a call destroyed, and the implicit owner of data that it created without an owner."""
+    losses: list[Loss] = []
     for key, old, new in changes(before.objects, w.objects):
-        if key[0] not in DATA_RESOURCES:
+        if old is None and new and key[0] in DATA_RESOURCES and "ownerReferences" not in new.text and run.owner:
+            w = w._replace(implicit_owners=tuple(sorted({**dict(w.implicit_owners), key: run.owner}.items())))
+        if old is None or is_being_deleted(old):
             continue
-        if old is None:
-            if new is not None and "ownerReferences" not in new.text and run.owner:
-                w = w._replace(implicit_owners=tuple(sorted({**dict(w.implicit_owners), key: run.owner}.items())))
-            continue
-        if is_being_deleted(old) or not _has_living_owner(m, before, old):
-            continue
+        is_data = key[0] in DATA_RESOURCES and _has_living_owner(m, before, old)
         if new is None or is_being_deleted(new):
-            w = w._replace(loss=Loss(key, overwritten=False))
+            losses.append(Loss(key, group_of(old), is_data))
         # At a deadline, it is a rotation.
-        elif asked.used_random and not w.clock_jumps and _is_regenerated(m, old, new, run):
-            w = w._replace(loss=Loss(key, overwritten=True))
+        elif is_data and asked.used_random and not w.clock_jumps and _is_regenerated(m, old, new, run):
+            losses.append(Loss(key, group_of(old), is_data, overwritten=True))
     present = {each.key for each in w.objects} if w.implicit_owners else ()
-    return w._replace(implicit_owners=tuple(each for each in w.implicit_owners if each[0] in present))
+    return w._replace(
+        losses=tuple(each for each in losses if each.is_data or w.has_waited),  # no property judges the others
+        implicit_owners=tuple(each for each in w.implicit_owners if each[0] in present),
+    )
+
+
+def group_of(stored: Stored) -> str:
+    """The name of an object, with * for a generated end. Such names vary between runs, so these objects count alike."""
+    prefix = stored.body()["metadata"].get("generateName")
+    return f"{prefix}*" if prefix else stored.name
 
 
 def _has_living_owner(m: Model, w: World, stored: Stored) -> bool:
