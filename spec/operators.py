@@ -23,13 +23,17 @@ What the properties allow:
       user has deleted, or for a later step of the user that sets a status or is about another object. An operator
       that is still busy after 120 reconciles, without repeating a state, refutes only comes-to-rest-soon.
     - same-end: other passwords, uids, generated names and times. A random value that the fault-free run has in two
-      places must match. The status of a workload is not compared once the user has set it.
+      places must match. The status of a workload is not compared once the user has set it, or while it is deleted.
+      A pod may have a newer ConfigMap or Secret than in the fault-free run, but not an older one.
     - deletion-completes: the PersistentVolumeClaims of a StatefulSet, what was made for a living object, and a shared
       object that no longer names the deleted one.
     - history-does-not-matter: records of the past, such as the status, old PersistentVolumeClaims, extra Jobs, the time
       of a restart and the user's additions to a child; the effects of an expiry, and of a kind whose objects are all
       deleted. It says nothing after the user has deleted an input, such as an object whose status the user sets.
+      A pod may keep an old ConfigMap or Secret that the user has made, or whose files the kubelet updates.
     - no-data-is-lost: rebuilding a Secret whose random values exist elsewhere, or whose input the user has changed.
+    - no-needless-deletion: surplus objects, and everything once the user has taken a step while the operator was busy.
+      Objects with one `generateName` are only counted.
     - outside-calls-arrive: it is about "anything" only, after a step that the user takes at rest. It ignores GET,
       methods named `get`, the functions and programs of the start, and a task that fails without any fault. Equal
       calls are only counted. A function or a program is made to fail only if the code drops its result.
@@ -37,7 +41,9 @@ What the properties allow:
 Workloads:
     `OnDelete`, `partition` and `paused` keep old pods, and `schedulingGates`, `suspend` and `parallelism: 0` prevent
     readiness. Workloads get pods and PersistentVolumeClaims only if the operator reads these, if a workload keeps old
-    pods, or if the file of an invariant names these kinds. If old pods are meant to stay, write `ignore=["Pod"]`.
+    pods, if its ConfigMap or Secret changes, or if the file of an invariant names these kinds. If old pods are meant to
+    stay, write `ignore=["Pod"]`. Every pod starts on the node `node`. A deleted one stays for a while, and a claim stays
+    until its pods are gone.
 
 The operator's code:
     - Global variables, class attributes, closures and `functools.cache` are part of the state, and a crash resets them.
@@ -54,7 +60,8 @@ kopf:
     the operator sets `worker_limit = 1`, or handles one object and keeps something in memory. Locks and semaphores of
     `threading` and `asyncio` work. The handlers of a deletion wait until a daemon sleeps. Timers fire and daemons wake
     at any moment, but a timer with `idle` or `initial_delay`, and a failed handler without `retries`, run only when
-    all else is idle. Admission handlers are not called.
+    all else is idle. Admission handlers are not called, and `refuse-write` spares kopf's own patches. With a status
+    subresource, kopf stores a handler's result in a second request, so write the status in the handler instead.
 """
 
 from typing import TYPE_CHECKING

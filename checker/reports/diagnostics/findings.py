@@ -268,7 +268,7 @@ def step_lines(trace: Trace, space: int) -> list[str]:
             text += f"   {mark_of_step(trace, number)}"
         elif len(text + change) <= space:
             text += change
-        lines += wrap(text, space, subsequent_indent=" " * (width + 4), break_on_hyphens=False) if step.line else [text]
+        lines += wrap(text, space, subsequent_indent=" " * (width + 2), break_on_hyphens=False) if step.line else [text]
     return [*lines, *filter(None, [ending(trace)])]
 
 
