@@ -24,7 +24,7 @@ What the properties allow:
       that is still busy after 120 reconciles, without repeating a state, refutes only comes-to-rest-soon.
     - same-end: other passwords, uids, generated names and times. A random value that the fault-free run has in two
       places must match. The status of a workload is not compared once the user has set it, or while it is deleted.
-      A pod may have a newer ConfigMap or Secret than in the fault-free run, but not an older one.
+      A pod may keep an old ConfigMap or Secret only if some pod of the fault-free run does.
     - deletion-completes: the PersistentVolumeClaims of a StatefulSet, what was made for a living object, and a shared
       object that no longer names the deleted one.
     - history-does-not-matter: records of the past, such as the status, old PersistentVolumeClaims, extra Jobs, the time
@@ -42,8 +42,8 @@ Workloads:
     `OnDelete`, `partition` and `paused` keep old pods, and `schedulingGates`, `suspend` and `parallelism: 0` prevent
     readiness. Workloads get pods and PersistentVolumeClaims only if the operator reads these, if a workload keeps old
     pods, if its ConfigMap or Secret changes, or if the file of an invariant names these kinds. If old pods are meant to
-    stay, write `ignore=["Pod"]`. Every pod starts on the node `node`. A deleted one stays for a while, and a claim stays
-    until its pods are gone.
+    stay, write `ignore=["Pod"]`. Every pod starts on the node `node`. A deleted one stays for a while, and a claim
+    stays until its pods are gone.
 
 The operator's code:
     - Global variables, class attributes, closures and `functools.cache` are part of the state, and a crash resets them.

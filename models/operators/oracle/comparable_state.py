@@ -58,9 +58,9 @@ def comparable_state(m: Model, w: World) -> tuple[Body, Body]:
     return _without_ignored(things, "", m.ignored), _without_ignored(statuses, "", m.ignored)
 
 
-def is_newer_configuration(difference: Difference) -> bool:
-    """Whether a pod has the present ConfigMap or Secret, unlike that of another run. That is never wrong."""
-    return difference.path[1:2] == (OLD_CONFIGURATION,) and difference.actual is None
+def old_source(difference: Difference) -> str:
+    """The ConfigMap or Secret whose version in a pod makes a difference; empty for any other difference."""
+    return difference.path[2] if difference.path[1:2] == (OLD_CONFIGURATION,) else ""
 
 
 def removed_fields(m: Model, w: World) -> Iterator[tuple[tuple[str, ...], str]]:

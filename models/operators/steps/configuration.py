@@ -43,11 +43,8 @@ def _named_in(value: Any, namespace: str) -> Iterator[Key]:
     if isinstance(value, dict):
         for field, inner in value.items():
             if field in _REFERENCES and isinstance(inner, dict):
-                yield (
-                    _REFERENCES[field],
-                    namespace,
-                    inner.get("name") or inner.get("secretName") or inner.get("claimName"),
-                )
+                name = inner.get("name") or inner.get("secretName") or inner.get("claimName")
+                yield _REFERENCES[field], namespace, str(name)
             yield from _named_in(inner, namespace)
     elif isinstance(value, list):
         for inner in value:

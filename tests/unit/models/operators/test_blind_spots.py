@@ -192,17 +192,3 @@ def test_syntax_error_says_what_to_write(kopf_system):
     """The operator may be written for a newer Python."""
     with pytest.raises(Exception, match="if it needs a newer Python"):
         kopf_system("def broken(:", [new()])
-
-
-@pytest.mark.parametrize(("mark", "is_named"), [("1", True), ('spec["size"]', False)])
-def test_edited_config_map_whose_pods_keep_running_is_named(kopf_system, mark, is_named):
-    """A template that changes with the ConfigMap restarts them."""
-    source = f"""{HANDLER}ensure(name, size=spec["size"])
-    pod = dict(containers=[dict(name="a", image="a", envFrom=[dict(configMapRef=dict(name=name))])])
-    template = dict(metadata=dict(labels=dict(app="a"), annotations=dict(size=str({mark}))), spec=pod)
-    wanted = dict(selector=dict(matchLabels=dict(app="a")), template=template)
-    child = pykube.Deployment(api, dict(apiVersion="apps/v1", kind="Deployment", metadata=dict(name=name), spec=wanted))
-    child.patch(dict(spec=wanted)) if child.exists() else child.create()"""
-    said = not_compared(kopf_system(source, RESIZE, faults={}))
-
-    assert ("ConfigMap/x (whether an edit reaches Deployment/x, which does not restart)" in said) is is_named

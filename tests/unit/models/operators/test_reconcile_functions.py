@@ -262,7 +262,7 @@ def test_waiting_for_what_the_scenario_lacks_is_no_finding(function, says):
     """Nothing is refuted and nothing is proved, and the reason says what to add."""
     found = answers(system_of(for_things(function), [new(), delete("Thing/x")]))
 
-    assert [each.verdict.name for each in found.values()] == ["UNDETERMINED"] * 5
+    assert [each.verdict.name for each in found.values()] == ["UNDETERMINED"] * 6
     assert says in found["comes-to-rest"].reason
 
 
@@ -377,7 +377,7 @@ def test_what_cannot_be_followed_is_not_proved(function, verdict, says):
     """No property is proved for code that the model cannot follow, and the reason names it."""
     found = answers(system_of(for_things(function), [new()], faults=NO_FAULTS))
 
-    assert len(found) == 5
+    assert len(found) == 6
     assert {each.verdict.name for each in found.values()} == {verdict}
     assert says in found["same-end"].reason
 

@@ -171,6 +171,26 @@ RACES = {  # each is wrong only if a step comes early, although no call names th
             pykube.Pod(api, {"metadata": {"name": "backup"}, "spec": pod}).create()
             note(is_saved=claim.exists())
     """,
+    "a pod starts before its ConfigMap changes": """
+        @kopf.on.create("things")
+        def create(**_):
+            for name in "ab":
+                ensure(name, size=1)
+                container = {"name": "a", "image": "a", "envFrom": [{"configMapRef": {"name": name}}]}
+                pykube.Pod(api, {"metadata": {"name": name}, "spec": {"containers": [container]}}).create()
+                ensure(name, size=2)
+    """,
+    "a pod gets its node before its claim is deleted": """
+        @kopf.on.create("things")
+        def create(**_):
+            spec = {"accessModes": ["ReadWriteOnce"], "resources": {"requests": {"storage": "1Gi"}}}
+            claim = pykube.PersistentVolumeClaim(api, {"metadata": {"name": "data"}, "spec": spec})
+            claim.create()
+            volumes = [{"name": "a", "persistentVolumeClaim": {"claimName": "data"}}]
+            pod = {"containers": [{"name": "a", "image": "a"}], "volumes": volumes}
+            pykube.Pod(api, {"metadata": {"name": "a"}, "spec": pod}).create()
+            claim.delete()
+    """,
     "an owner goes before a child that does not block it": """
         @kopf.on.create("things")
         def create(**_):

@@ -137,13 +137,16 @@ def test_new_stateful_set_adopts_orphans():
     """A StatefulSet counts and updates the pods that its predecessor has left."""
     spec = {"containers": [{"name": "c", "image": "v0"}]}
     orphan = {"apiVersion": "v1", "kind": "Pod", "metadata": {"name": "x-0", "labels": {"app": "x"}}, "spec": spec}
+    counts = set()
 
     def ready_means_updated(objects):
         status = objects.get("StatefulSet/x", {}).get("status", {})
-        return not status.get("observedGeneration") or (status["readyReplicas"], images(objects)) == (2, ["v1", "v1"])
+        counts.add(status.get("updatedReplicas"))
+        return status.get("updatedReplicas") != 2 or (status["readyReplicas"], images(objects)) == (2, ["v1", "v1"])
 
     arguments = {"existing": orphan, "invariants": [ready_means_updated], "faults": {}}
     assert answers(system_of(applies("StatefulSet"), RELEASE[:1], **arguments)) == {}
+    assert 2 in counts
 
 
 def test_invariant_sees_pods_that_the_operator_never_reads():
