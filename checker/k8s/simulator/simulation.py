@@ -112,9 +112,13 @@ class Simulation:
         self.needed_excuses = {}
         try:
             player = self.player()
-            if player.play(scenario) or judges_steps:
-                if instances := [each for each in self.open_instances if each.key not in known]:
-                    found = player.counterexamples(self._context_for(instances))
+            try:
+                looks_broken = player.play(scenario)
+            except StepLimitError:  # only rows show whether it is a loop in which no time passes
+                found = self._judged(known)
+                raise
+            if looks_broken or judges_steps:
+                found = self._judged(known)
             elif player.had_outage and (instances := [each for each in self._of_outages if each.key not in known]):
                 found = player.counterexamples_in_outages(self._context_for(instances))
         except (LimitError, ReplayError, ImpureError, UserCodeError) as error:
@@ -127,6 +131,10 @@ class Simulation:
             self.needed_excuses = needed_excuses(player.state)
         self.seconds += work_clock.now() - started
         return found
+
+    def _judged(self, known: Collection[PropertyKey]) -> list[Counterexample]:
+        instances = [each for each in self.open_instances if each.key not in known]
+        return self.player().counterexamples(self._context_for(instances)) if instances else []
 
     def result(self, found: Counterexample, events: Iterable[str] = ()) -> PropertyResult:
         """The verdict for a counterexample, with a trace that `replay` can run."""
