@@ -288,4 +288,5 @@ def _shown_steps(trace: Trace) -> set[int]:
     since = sorted({witness.since_step for witness in trace.why.witnesses} - {0}) if trace.why else []
     own = (n for n, step in enumerate(trace.steps, start=1) if step.is_own and n not in causes)
     lost = [trace.no_way_back.step] if trace.no_way_back and trace.no_way_back.step not in causes else []
-    return {*[*lost, *causes, *since][: MAX_STEPS - 1], *[*own][-MAX_OWN_STEPS:], count}
+    loop = () if causes or trace.loop_from is None else range(trace.loop_from + 1, count + 1)  # it is the only cause
+    return {*[*lost, *causes, *since][: MAX_STEPS - 1], *([*own] or loop)[-MAX_OWN_STEPS:], count}
