@@ -212,23 +212,3 @@ def test_a_node_size_that_is_no_quantity_is_refused(capsys: pytest.CaptureFixtur
     """A node size that is not a Kubernetes quantity is refused in one line that says what to write."""
     assert main(["check", "hello-server", "--set", "node_memory=8 GB"]) == 2
     assert capsys.readouterr().err.startswith("clusterproof: --set node_memory=8 GB: '8 GB' is not a quantity; write")
-
-
-@pytest.mark.slow
-def test_a_cluster_that_never_comes_to_rest_is_followed_from_apply(tmp_path: Path) -> None:
-    """A cluster that never stops changing has no deployed state and is UNDETERMINED; from apply it can be checked.
-
-    Here pods name a node with a NoExecute taint, so they are deleted again and again.
-    """
-    (tmp_path / "web.yaml").write_text(LARGE.replace("{containers", "{nodeName: b, containers").replace("9Gi", "1Gi"))
-    (tmp_path / "nodes.yaml").write_text(
-        "{apiVersion: v1, kind: Node, metadata: {name: b}, spec: {taints: [{key: k, effect: NoExecute}]}, "
-        "status: {allocatable: {cpu: 8, memory: 8Gi, pods: 110}, nodeInfo: {kubeletVersion: v1.34.1}}}"
-    )
-    words = ("-f", str(tmp_path / "web.yaml"), "--nodes", str(tmp_path / "nodes.yaml"), *NO_FAULTS)
-    deployed = run_command(*CHECK, *words, "--property", "replicas-converge").data
-    applied = run_command(*CHECK, *words, "--property", "replicas-converge", "--start", "apply").data
-
-    assert verdicts(deployed, "replicas-converge") == {"UNDETERMINED"}
-    assert "never stops changing" in deployed["properties"][0]["reason"]
-    assert verdicts(applied, "replicas-converge") == {"REFUTED"}

@@ -61,7 +61,7 @@ def within_the_allowance() -> Preparation:
 
 
 def deployed(plan: EventPlan, group: WorkloadGroup, preparation: Preparation, times: int = 1) -> Simulation | None:
-    """As `simulation_of`; None if the group is too large, or its deployment does not end."""
+    """As `simulation_of`; None if the group is too large, or a bound ends its deployment."""
     if group.scope.timing != "timed":  # the simulator needs a clock, and each of its runs is an untimed one, too
         plan = plan.altered({"timing": "timed"})
     try:
