@@ -92,6 +92,15 @@ def test_a_deployment_that_ends_only_in_some_placements_is_refuted() -> None:
     assert run_command("replay", "traces/replicas-converge-Deployment-shop.json").code == 0
 
 
+def test_a_toleration_ends_on_a_healthy_node_without_a_clock() -> None:
+    """An untimed check lets the wait for a lasting taint run out, too."""
+    shop = deployment("shop", nodeName="old", tolerations=[{**EVICTING, "operator": "Exists", "tolerationSeconds": 30}])
+    ran = run_on("prove --event=container-crash --timing=untimed", shop, nodes=NODES)
+
+    assert ran.code == 1
+    assert "taint-eviction.delete" in ran.screen
+
+
 @pytest.mark.parametrize("is_copy", [False, True])
 def test_a_test_gets_the_same_counterexample(is_copy: bool) -> None:
     """`check` fails for a result of `system_from` and for a copy of it, with a trace that begins without pods."""
