@@ -32,7 +32,7 @@ examples:
   clusterproof prove chart/ --values prod.yaml   the same for a Helm chart
   clusterproof prove --from origin/main          what does a change break?
   clusterproof prove --live --event worker-lost  can your cluster lose a node?
-  clusterproof prove bridge.py:system            check a system that you wrote in Python
+  clusterproof prove bridge.py                   check a system that you wrote in Python
 """
 
 QUESTION = """\
@@ -66,7 +66,7 @@ examples:
   clusterproof explore                          does everything recover from up to four events?
   clusterproof explore k8s/ --overlaps          which Services go down when two events overlap?
   clusterproof explore k8s/ --set workers=1..3  try your manifests on one to three workers
-  clusterproof explore a.py:system b.py:system  explore several systems, one after the other
+  clusterproof explore specs/*.py               explore several systems, one after the other
 
 Each run takes random steps, and a counterexample is shortened. A random search proves nothing.
 """
@@ -127,7 +127,7 @@ EXPLORER = """\
 examples:
   clusterproof explorer hello-server         stop the control plane, and see what keeps running
   clusterproof explorer -f k8s/              your own manifests: what if this worker fails now?
-  clusterproof explorer bridge.py:system     any specification
+  clusterproof explorer bridge.py            any specification
   clusterproof explorer traces/web.json      go on where a trace ends
 
 The page is served on this machine only. Ctrl-C ends it.
@@ -192,8 +192,8 @@ A line of the log is a JSON object, in which every key is optional:
 "ok": false is a refusal, and "ok": null a call without an answer.
 
 examples:
-  clusterproof validate lock.py:system service.jsonl --hidden expire
-  kubectl logs lock-0 | clusterproof validate lock.py:system - --parse logs.py:event
+  clusterproof validate lock.py service.jsonl --hidden expire
+  kubectl logs lock-0 | clusterproof validate lock.py - --parse logs.py:event
 
 exit codes:
   0  EXPLAINED: an execution of the specification fits the log

@@ -123,4 +123,4 @@ def _is_target(path: str, *, is_alone: bool) -> bool:
         return False
     from clusterproof.checker.k8s.reading.check_file import is_check_file  # loads the model
 
-    return path.endswith(".py") or is_check_file(path)
+    return is_check_file(path)

@@ -179,7 +179,7 @@ KEYS: Mapping[str, Key] = {
     "sources": Key("what is deployed: paths, kustomizations, charts and commands", _sources),
     "exclude": Key("files, and objects as KIND/NAME, that are not deployed", lambda: _one_or_more(TEXT)),
     "environments": Key("further keys for each environment; a check covers all, and a drill the first", _environments),
-    "target": Key("a built-in system, or one such as shop.py:system, which runs only with --target", lambda: PATH),
+    "target": Key("a built-in system, or one such as shop.py, which runs only with --target", lambda: PATH),
     "cluster": Key("the nodes: a kind configuration", lambda: PATH),
     "nodes": Key("the nodes: the output of kubectl get nodes -o yaml", lambda: PATH),
     "manifests": Key(

@@ -50,7 +50,7 @@ def system_from(
     builds the whole cluster, which may be too large for a proof.
 
     Args:
-        target: a built-in system, a check file, `FILE.py:system` or `module:system`.
+        target: a built-in system, a check file, `FILE.py`, `FILE.py:NAME` or `module:NAME`.
         manifests: one or several of: a file, a folder, a text of YAML, an object as a dict, a `Chart`.
             A kustomization.yaml is rendered. A clusterproof.yaml gives its sources, nodes, scope and needs.
         environment, values, kinds, fetch, run_commands: as the options with these names. Without the first two, the

@@ -15,6 +15,7 @@ from clusterproof.checker.cli.clusters.instants import instant_of_target, run_of
 from clusterproof.checker.render.escape import printable
 from clusterproof.checker.request.errors import UsageError, unknown
 from clusterproof.checker.request.request import is_number
+from clusterproof.checker.request.targets import in_full
 from clusterproof.models.kubernetes.kubectl.api_objects.instant import Instant
 from clusterproof.models.kubernetes.kubectl.client.client import KubectlOutput
 from clusterproof.models.kubernetes.kubectl.client.get import get
@@ -37,7 +38,7 @@ def run(options: argparse.Namespace) -> int:
     except KubectlError as error:
         print(printable(str(error)), file=sys.stderr)
         return 1
-    answer = answer_in(_instant(options, target))
+    answer = answer_in(_instant(options, in_full(target)))
     sys.stderr.write(_escaped(answer.err))
     sys.stderr.flush()
     sys.stdout.write(_escaped(answer.out))

@@ -18,7 +18,7 @@ Command = Callable[..., Any]
         (["check", "philosopher"], "there is no model 'philosopher'; did you mean philosophers?"),
         (["check", "nowhere.yaml"], "no such file or directory: 'nowhere.yaml'; check the path"),
         (["check", "nowhere:system"], "there is no module 'nowhere' here or on sys.path; write module:system"),
-        (["check", "nowhere.py:system"], "no such file: 'nowhere.py'; write FILE.py:system"),
+        (["check", "nowhere.py:system"], "no such file: 'nowhere.py'; check the path"),
         (["check", "--bound", "state=3"], "--bound state=3: there is no bound 'state'; did you mean states?"),
         (
             ["check", "--checkpoint", "kept", "--engine", "reference"],
@@ -108,7 +108,6 @@ def test_a_mistake_is_one_line_and_exit_code_2(command: Command, words: list[str
 @pytest.mark.parametrize(
     ("target", "line"),
     [
-        ("bridge.py", "bridge.py: which attribute is the system? write bridge.py:system"),
         ("math:system", "math:system: there is no attribute 'system'; write system = System(...) in math"),
         ("bridge.py:sistem", "bridge.py:sistem: there is no attribute 'sistem'; did you mean system?"),
         ("bridge:number", "bridge:number is of type int; write a System, or a function that returns one"),
