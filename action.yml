@@ -8,7 +8,7 @@ inputs:
   args:
     description: >-
       What to run, such as "prove" or "drill --environment production --fetch"; "" to only install clusterproof for
-      later steps. Default: "prove -f .", or "drill -f ." if `fail-on` or the key `fail_on` is set. Without `compare`
+      later steps. Default: "prove", or "drill" if `fail-on` or the key `fail_on` is set. Without `compare`
       and without a clusterproof.yaml, the default only installs
     default: auto
   compare:
@@ -151,7 +151,8 @@ runs:
           if [ -z "$FAIL_ON" ]; then
             fail_on=$("$python" -P -c 'from clusterproof.checker.k8s.reading.check_file import own_fail_on as f; print(f())')
             if [ -z "$fail_on" ]; then
-              ARGS="prove -f ."
+              ARGS=prove  # a named folder would fail for its specifications, unless it has a check file
+              if [ -e clusterproof.yaml ] || [ -e clusterproof.yml ]; then ARGS="prove -f ."; fi
               echo "::warning::Without args, the action proves recovery, and no longer fails for an outage after a fault." \
                 "To fail for those, set fail-on: outages. Otherwise, set args: prove."
             fi

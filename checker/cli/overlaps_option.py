@@ -9,6 +9,7 @@ from pathlib import Path
 
 import attrs
 
+from clusterproof.checker.cli.skipped_specifications import skipped_report
 from clusterproof.checker.k8s.drill.simulate.parallel import Runner
 from clusterproof.checker.k8s.overlaps.report.files import write_traces
 from clusterproof.checker.k8s.overlaps.report.whole import Presentation, joined_reports, overlaps_report
@@ -57,7 +58,7 @@ def searched_overlaps(
         has_mistakes=properties is None,
     )
     report = overlaps_report(result, how)
-    if properties is not None:
-        report = joined_reports(report, properties)
+    if properties is not None or options.skipped:
+        report = joined_reports(report, properties or skipped_report(options))
     last = report.conclusion.exit_line(unread_count(plan.facts.coverage.omitted))
     return attrs.evolve(report, text=f"{report.text}\n{last}\n")

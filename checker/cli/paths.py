@@ -9,7 +9,9 @@ from collections.abc import Generator, Sequence
 from contextlib import contextmanager
 from pathlib import Path
 
+from clusterproof.checker.cli.skipped_specifications import with_skipped
 from clusterproof.checker.request import builtins
+from clusterproof.checker.request.command_lines import SEARCHES
 from clusterproof.checker.request.errors import NoWorkloadError, UsageError, one_line
 from clusterproof.checker.request.programs import STANDARD_INPUT
 from clusterproof.checker.request.targets import is_python
@@ -21,10 +23,13 @@ def each_target(options: argparse.Namespace, paths: Sequence[str]) -> Generator[
     """The options for each system or check file among the paths. All other paths are manifests. Raises UsageError."""
     is_named = has_input(options, paths)
     runs = _sorted(options, paths if is_named else [_nearest_path(options.command)])
+    if is_named and options.command in SEARCHES:
+        runs = [with_skipped(each, (*filter(is_python, paths), options.python)) for each in runs]
+        runs = [each for each in runs if each.has_manifests or each.skipped]
     try:
         yield runs
     except Exception as error:
-        if runs[0].filename and (told := _with_an_example(error, options.command)):
+        if runs[0].filename and (told := _with_an_offer(error, runs[0])):
             raise told from None
         raise
     finally:
@@ -74,11 +79,12 @@ def _has_unread_input() -> bool:
         return False
 
 
-def _with_an_example(error: Exception, command: str) -> UsageError | None:
-    """For an error about manifests with nothing to check, one that also offers an example."""
+def _with_an_offer(error: Exception, options: argparse.Namespace) -> UsageError | None:
+    """For an error about manifests with nothing to check, one that offers the specifications there, or an example."""
     from clusterproof.models.kubernetes.manifests.errors import NoManifestsError  # loads the model
 
-    offer = f"To try an example, run `clusterproof {command} {builtins.DEFAULT}`."
+    example = f"To try an example, run `clusterproof {options.command} {builtins.DEFAULT}`."
+    offer = next((each.text for each in options.skipped), example)
     if isinstance(error, NoManifestsError):
         return UsageError(f"{error.file}: there are no manifests in this folder. {offer}")
     if not isinstance(error, NoWorkloadError):
@@ -99,9 +105,9 @@ def _sorted(options: argparse.Namespace, paths: Sequence[str]) -> list[argparse.
         runs = [("", manifests), *((each, []) for each in targets)]  # only check files take further manifests
     else:
         runs = [(each, manifests) for each in targets]
+    shared = vars(options) | {"skipped": (), "has_manifests": True}
     return [
-        argparse.Namespace(**vars(options) | {"target": target, "filename": [*own, *options.filename]})
-        for target, own in runs
+        argparse.Namespace(**shared | {"target": target, "filename": [*own, *options.filename]}) for target, own in runs
     ]
 
 

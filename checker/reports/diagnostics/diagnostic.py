@@ -20,6 +20,8 @@ GUTTER = 5
 """The room for the number of a line."""
 INDENT = GUTTER + 3
 LABEL_WIDTH = 18
+RUN = " Run: "
+"""In a title, this comes before a final command, which gets one line of its own so that it can be copied."""
 _ADVICE = (FIX, "help", "caution", "drawback")
 """The rows that are never cut, because advice ends with its warning."""
 
@@ -174,8 +176,9 @@ def _markdown_text(text: str) -> str:
 
 
 def _headed(diagnostic: Diagnostic, text: str, terminal: Terminal, limit: int | None, style: str) -> list[str]:
-    tag = f"{diagnostic.tag}:"
-    first, *others = wrapped(f"{tag} {text}", terminal.width, limit, indent=" " * INDENT)
+    tag, (text, run, command) = f"{diagnostic.tag}:", text.partition(RUN)
+    first, *others = wrapped(f"{tag} {text}{run.rstrip()}", terminal.width, limit, indent=" " * INDENT)
+    others += [" " * (INDENT + 2) + printable(command)] if command else []
     painted = terminal.paint(tag, diagnostic.level.value) + terminal.paint(first.removeprefix(tag), style)
     return [painted, *(terminal.paint(line, style) for line in others)]
 
