@@ -160,13 +160,15 @@ runs:
         fi
         if [ "$RUN_COMMANDS" = true ]; then ARGS="$ARGS --run-commands"; fi
         exec "$python" -P -c '
-        import os, shlex, sys
+        import glob, os, shlex, sys
         from clusterproof.checker.cli import main
         try:
             words = shlex.split(os.environ["ARGS"])
         except ValueError as error:
             print(f"::error::args: {error}; write them as in a shell", file=sys.stderr)
             sys.exit(2)
+        # As in a shell, specs/*.py names all those files. Other words may be patterns of clusterproof itself.
+        words = [each for word in words for each in (word.endswith(".py") and sorted(glob.glob(word))) or [word]]
         if os.environ.get("FAIL_ON") and words[:1] not in (["prove"], ["check"]):
             words += ["--fail-on", os.environ["FAIL_ON"]]
         if os.environ.get("BASE"):

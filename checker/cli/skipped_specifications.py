@@ -18,7 +18,6 @@ import attrs
 from clusterproof.checker.render.html.document import Document, Table
 from clusterproof.checker.reports.conclusion.breakage import Breakage
 from clusterproof.checker.reports.conclusion.gaps import Gap
-from clusterproof.checker.reports.diagnostics.diagnostic import RUN
 from clusterproof.checker.reports.environments import report_without_search
 from clusterproof.checker.reports.files.destinations import check_destinations
 from clusterproof.checker.reports.report_files import Report
@@ -88,8 +87,8 @@ def _text(file: Path) -> str:
 def _gap(files: Sequence[str], command: str) -> Gap:
     start = f"clusterproof {command} "
     line = start + (" " if command == "explore" else f" && {start}").join(map(shlex.quote, files))
-    text = f"Skipped {counted(len(files), 'specification')}, because Python runs only if you name it.{RUN}{line}"
-    return Gap(kind="left out", text=text, about=listed(files), file=in_repository(files[0], 1)[0], line=1)
+    text = f"Skipped {counted(len(files), 'specification')}, because Python runs only if you name it. Run: {line}"
+    return Gap(kind="left out", text=text, command=line, about=listed(files), file=in_repository(files[0], 1)[0], line=1)
 
 
 def skipped_report(options: argparse.Namespace) -> Report:

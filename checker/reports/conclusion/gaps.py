@@ -23,6 +23,8 @@ class Gap:
     """An object is `left out` if it cannot be modelled or rendered, and `refused` if Kubernetes would refuse it."""
     text: str
     """The reason as a sentence."""
+    command: str = ""
+    """The command that closes the gap, if the text ends with one."""
     fails: bool = True
     """Whether the gap makes the run fail."""
     about: str = ""

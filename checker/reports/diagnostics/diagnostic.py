@@ -20,8 +20,6 @@ GUTTER = 5
 """The room for the number of a line."""
 INDENT = GUTTER + 3
 LABEL_WIDTH = 18
-RUN = " Run: "
-"""In a title, this comes before a final command, which gets one line of its own so that it can be copied."""
 _ADVICE = (FIX, "help", "caution", "drawback")
 """The rows that are never cut, because advice ends with its warning."""
 
@@ -79,6 +77,8 @@ class Diagnostic:
     level: Level
     code: str
     title: str
+    command: str = ""
+    """The end of the title, if that is a command. It gets one line of its own, so that it can be copied."""
     place: str = ""
     diffs: tuple[Diff, ...] = ()
     """The edits of the fix, or else the user's line."""
@@ -176,8 +176,8 @@ def _markdown_text(text: str) -> str:
 
 
 def _headed(diagnostic: Diagnostic, text: str, terminal: Terminal, limit: int | None, style: str) -> list[str]:
-    tag, (text, run, command) = f"{diagnostic.tag}:", text.partition(RUN)
-    first, *others = wrapped(f"{tag} {text}{run.rstrip()}", terminal.width, limit, indent=" " * INDENT)
+    tag, command = f"{diagnostic.tag}:", diagnostic.command
+    first, *others = wrapped(f"{tag} {text.removesuffix(f' {command}')}", terminal.width, limit, indent=" " * INDENT)
     others += [" " * (INDENT + 2) + printable(command)] if command else []
     painted = terminal.paint(tag, diagnostic.level.value) + terminal.paint(first.removeprefix(tag), style)
     return [painted, *(terminal.paint(line, style) for line in others)]
