@@ -68,6 +68,7 @@ FIELDS[TraceStep] = {
     "arguments": texts,
     "fault": st.booleans(),
     "is_own": st.booleans(),
+    "is_routine": st.booleans(),
     "at_seconds": st.none() | st.integers(),
     "changes": tuples_of(Change),
     "source": st.none() | st.tuples(text, count),
@@ -86,6 +87,7 @@ FIELDS[Trace] = {
     "fields": st.just(()),  # test_step_pictures.py reads some back
     "false_in": st.sampled_from([(), (0,)]),
     "no_way_back": st.none(),  # test_way_back.py reads one back
+    "onset": st.just(0),
     "events": texts,
     "summary": text,
     "outnumbered_pods": st.just(0),
@@ -108,7 +110,7 @@ def traces(draw: st.DrawFn) -> Trace:
     slots = st.dictionaries(text.filter(lambda path: path != "#meta"), values, max_size=2)
     states = draw(st.just(()) | st.lists(slots, min_size=number, max_size=number).map(tuple))
     loop_from = draw(st.none() | st.integers(0, number - 1))
-    return attrs.evolve(trace, states=states, loop_from=loop_from)
+    return attrs.evolve(trace, states=states, loop_from=loop_from, onset=draw(st.integers(0, number - 1)))
 
 
 @pytest.mark.slow
