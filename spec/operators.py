@@ -24,7 +24,7 @@ What the properties allow:
       that is still busy after 120 reconciles, without repeating a state, refutes only comes-to-rest-soon.
     - same-end: other passwords, uids, generated names and times. A random value that the fault-free run has in two
       places must match. The status of a workload is not compared once the user has set it, or while it is deleted.
-      A pod may keep an old ConfigMap or Secret only if some pod of the fault-free run does.
+      A pod may keep an old ConfigMap or Secret only if a pod of its workload does in the fault-free run.
     - deletion-completes: the PersistentVolumeClaims of a StatefulSet, what was made for a living object, and a shared
       object that no longer names the deleted one.
     - history-does-not-matter: records of the past, such as the status, old PersistentVolumeClaims, extra Jobs, the time
@@ -33,7 +33,7 @@ What the properties allow:
       A pod may keep an old ConfigMap or Secret that the user has made, or whose files the kubelet updates.
     - no-data-is-lost: rebuilding a Secret whose random values exist elsewhere, or whose input the user has changed.
     - no-needless-deletion: surplus objects, and everything once the user has taken a step while the operator was busy.
-      Objects with one `generateName` are only counted.
+      Objects whose names vary between runs are only counted. Pods that a workload's controller deletes are not judged.
     - outside-calls-arrive: it is about "anything" only, after a step that the user takes at rest. It ignores GET,
       methods named `get`, the functions and programs of the start, and a task that fails without any fault. Equal
       calls are only counted. A function or a program is made to fail only if the code drops its result.
@@ -41,9 +41,8 @@ What the properties allow:
 Workloads:
     `OnDelete`, `partition` and `paused` keep old pods, and `schedulingGates`, `suspend` and `parallelism: 0` prevent
     readiness. Workloads get pods and PersistentVolumeClaims only if the operator reads these, if a workload keeps old
-    pods, if its ConfigMap or Secret changes, or if the file of an invariant names these kinds. If old pods are meant to
-    stay, write `ignore=["Pod"]`. Every pod starts on the node `node`. A deleted one stays for a while, and a claim
-    stays until its pods are gone.
+    pods, or if the file of an invariant names these kinds. If old pods are meant to stay, write `ignore=["Pod"]`.
+    Every pod starts on the node `node`. A deleted one stays for a while, and a claim stays until its pods are gone.
 
 The operator's code:
     - Global variables, class attributes, closures and `functools.cache` are part of the state, and a crash resets them.

@@ -88,7 +88,9 @@ def _gap(files: Sequence[str], command: str) -> Gap:
     start = f"clusterproof {command} "
     line = start + (" " if command == "explore" else f" && {start}").join(map(shlex.quote, files))
     text = f"Skipped {counted(len(files), 'specification')}, because Python runs only if you name it. Run: {line}"
-    return Gap(kind="left out", text=text, command=line, about=listed(files), file=in_repository(files[0], 1)[0], line=1)
+    return Gap(
+        kind="left out", text=text, command=line, about=listed(files), file=in_repository(files[0], 1)[0], line=1
+    )
 
 
 def skipped_report(options: argparse.Namespace) -> Report:

@@ -14,6 +14,7 @@ from clusterproof.models.operators.api_server import NotModelledError
 from clusterproof.models.operators.model import Model
 from clusterproof.models.operators.narration import arrows_of, is_routine, line_of
 from clusterproof.models.operators.steps import environment, faults, reconciling
+from clusterproof.models.operators.steps.losses import collecting_moves
 from clusterproof.models.operators.steps.move import Lost, Move, Refusal
 from clusterproof.models.operators.steps.postponing import Postponing
 from clusterproof.models.operators.steps.workloads import unready
@@ -258,7 +259,7 @@ def other_components(stepper: Stepper) -> list[Component]:
     @cluster.action(fair=weak)
     def collect_garbage(s: OperatorState) -> None:
         """An object whose owner is gone is deleted, or a deletion is finished."""
-        take(s, "garbage", _cluster_moves, environment.garbage_is_collected, stepper.postponing(s))
+        take(s, "garbage", _cluster_moves, collecting_moves, stepper.postponing(s))
 
     @cluster.action(fair=strong)
     def become_ready(s: OperatorState) -> None:

@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from collections.abc import Sequence
+from collections.abc import Mapping, Sequence
 from functools import partial
 from typing import Any, NamedTuple
 
@@ -61,7 +61,10 @@ def _started(scenario: Scenario, corrections: Sequence[Body], guesses: Guesses) 
     present = [*objects_in(scenario.existing, here)]
     applied = [body for each in scenario.user if isinstance(each, Apply) for body in objects_in(each.manifests, here)]
     definitions, stand_ins = Definitions(), functions_in(outside, guesses)
-    definitions.read([*objects_in(scenario.crds, here)], [*present, *applied], corrections)
+    crds = scenario.crds if isinstance(scenario.crds, list | tuple) else [scenario.crds]
+    kinds_only = [dict(each) for each in crds if isinstance(each, Mapping) and each.keys() == {"apiVersion", "kind"}]
+    whole = objects_in([each for each in crds if each not in kinds_only], here)
+    definitions.read([*whole], [*present, *applied, *kinds_only], corrections)
     setup = Setup(definitions, services_in(stand_ins))
     script = tuple(script_of(setup.server, scenario.user, present, here))
     setup.create(present, script)

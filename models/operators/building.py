@@ -38,7 +38,8 @@ def kind_named(server: ApiServer, name: str, api_version: str = "") -> Kind:
         return server.kind(name, api_version)
     except LookupError as error:
         versions = ", ".join(each.api_version for each in server.kinds if each.kind == name)
-        raise SpecError(f"{error} in crds=" + f"\n  the cluster has it in {versions}" * bool(versions)) from None
+        short = f'or write only crds=[{{"apiVersion": "GROUP/VERSION", "kind": "{name}"}}]'
+        raise SpecError(f"{error} in crds=\n  {f'the cluster has it in {versions}' if versions else short}") from None
 
 
 def script_of(

@@ -158,6 +158,8 @@ def _what_is_stale(m: Model, seen: Stored, real: Stored) -> str:
     old, new = (dict(_leaves(body_of(m, each), "")) for each in (seen, real))
     paths = sorted((at for at in old | new if old.get(at) != new.get(at)), key=lambda at: not at.startswith(".spec"))
     fields = [f"{at} is {old.get(at, 'unset')}, really {new.get(at, 'unset')}" for at in paths]
+    if seen.resource == "secrets":
+        fields = [f"{at} has changed" for at in paths]
     return "; ".join(limited(fields, MAX_STALE_FIELDS, "more fields")) or "an earlier resourceVersion"
 
 

@@ -74,8 +74,9 @@ def operator_system(
         operator: a file or module with kopf handlers or a function `reconcile`; a list of files, as for `kopf run`;
             "FILE.py:FUNCTION"; or the function itself, which may be async, and gets `name` and `namespace`.
         user: the steps `apply`, `edit`, `delete` and `wait`, in order. The user may stop after any of them.
-        crds: your CustomResourceDefinitions. Those that the operator writes at its start count, too. Any other kind
-            gets a permissive definition with a status subresource.
+        crds: your CustomResourceDefinitions. Those that the operator writes at its start count, too. A kind gets a
+            permissive one with a status subresource if the user applies it, if a real client creates it, or if you
+            give only {"apiVersion": "cert-manager.io/v1", "kind": "Certificate"} here.
         existing: the objects at the start, with their status. An owner reference finds its owner by name.
         kind: the kind that a function reconciles; default: the custom kind that the user applies.
         owns: kinds whose changes call a function for the owner with `controller: true`, which `owner=` sets.

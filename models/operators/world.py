@@ -34,6 +34,9 @@ class CannotFollowError(Exception):
     """The operator does something that the model cannot follow, so nothing is proved."""
 
 
+PODS, CLAIMS = "pods", "persistentvolumeclaims"
+WITH_PODS = ("deployments.apps", "statefulsets.apps", "replicasets.apps", "daemonsets.apps")
+
 NO_OBJECT: Key = ("", "", "")
 """The key of a task that belongs to the process."""
 
@@ -200,23 +203,37 @@ class Event(NamedTuple):
 
 
 class Loss(NamedTuple):
-    """The last step of the operator deleted an object, or filled a Secret with new random data."""
+    """The last step deleted an object, or filled a Secret with new random data."""
 
     key: Key
-    group: str
-    """What the name was generated from, or else the name."""
-    is_data: bool
-    """Whether it is a claim or a Secret of a living owner."""
+    is_data: bool = False
+    """Whether the operator did that to a claim or a Secret of a living owner."""
     overwritten: bool = False
+    is_repeated: bool = False
+    """Whether it has deleted an object of this name before, since the user's last step."""
+
+
+class Use(NamedTuple):
+    """A running container reads a ConfigMap or a Secret."""
+
+    start: str
+    """A text that changes if the container starts again."""
+    source: Key
+    keys: tuple[str, ...]
+    """Empty for all keys."""
+    is_copy: bool
+    """Whether changes never reach the container, as with a variable or a subPath. The kubelet updates other files."""
 
 
 class OldConfiguration(NamedTuple):
-    """A ConfigMap or a Secret that has changed, or gone, since a running pod started."""
+    """Data that has changed, or gone, since a running container started."""
 
     pod: Key
-    source: Key
+    workload: str
+    """The name of the pod's workload, or else its own."""
+    use: Use
     content: str
-    """A hash of the data with which the pod started."""
+    """A hash of the data with which the container started."""
 
 
 class Field(NamedTuple):
@@ -263,6 +280,8 @@ class World(NamedTuple):
     owed: tuple[int, ...] = ()
     """The indexes of the expected calls that must still arrive. None are owed after a step that did not wait."""
     losses: tuple[Loss, ...] = ()
+    deleted: frozenset[Key] = frozenset()
+    """What the operator has deleted since the user's last step; empty unless `has_waited`."""
     old_configurations: frozenset[OldConfiguration] = frozenset()
     salt: int = 0
     """Changes all generated ids. It is 0, except in the runs that find out which fields are random."""

@@ -14,13 +14,13 @@ from clusterproof.models.kubernetes.api.rest.values import Body
 from clusterproof.models.operators.api_server import Stored
 from clusterproof.models.operators.model import Model
 from clusterproof.models.operators.oracle.patterns import Difference
-from clusterproof.models.operators.steps.configuration import read_only_at_start
+from clusterproof.models.operators.steps.configuration import runs_containers
 from clusterproof.models.operators.steps.environment import is_being_deleted
-from clusterproof.models.operators.steps.workloads import BECOME_READY, NODE, PODS, REVISION_ANNOTATION
-from clusterproof.models.operators.world import VERSION, World
+from clusterproof.models.operators.steps.workloads import BECOME_READY, NODE, REVISION_ANNOTATION
+from clusterproof.models.operators.world import PODS, VERSION, World
 
 OLD_CONFIGURATION = "oldConfiguration"
-"""An added field of a pod: the ConfigMaps and Secrets that have changed since its start.
+"""An added field of a pod or a workload: the ConfigMaps and Secrets that have changed since its start.
 
 Each has the value True if the pod cannot see the change, and False if the kubelet updates its files.
 """
@@ -45,9 +45,10 @@ def comparable_state(m: Model, w: World) -> tuple[Body, Body]:
             body.pop("status", None)  # it depends on whether the user came before the kubelet or the controller
         if stored.resource in BECOME_READY and is_being_deleted(stored):
             body.pop("status", None)  # it depends on whether the deletion came before them
-        if stored.resource == PODS:
-            changed = (each.source for each in w.old_configurations if each.pod == stored.key)
-            body[OLD_CONFIGURATION] = {m.title(key): key in read_only_at_start(stored) for key in sorted(changed)}
+        if runs_containers(m, stored):
+            uses = sorted(each.use for each in w.old_configurations if each.pod == stored.key)
+            copied = {each.source for each in uses if each.is_copy}
+            body[OLD_CONFIGURATION] = {m.title(each.source): each.source in copied for each in uses}
         if stored.key in w.applied:
             statuses[title] = {"status": body.pop("status", {})}
         elif body.get("status") == {}:

@@ -13,7 +13,7 @@ from clusterproof.models.operators.api_server import ApiServer, Kind, Request
 from clusterproof.models.operators.definitions import missing_object
 from clusterproof.models.operators.model import Model
 from clusterproof.models.operators.running.container import value_for
-from clusterproof.models.operators.steps.workloads import CLAIMS, PODS, WITH_PODS
+from clusterproof.models.operators.world import CLAIMS, PODS, WITH_PODS
 
 WITH_DATA = {"secrets": "stringData", "configmaps": "data"}
 """The resources that hold keys, each with the field for plain values."""

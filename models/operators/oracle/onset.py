@@ -20,9 +20,18 @@ def step_that_changes_the_end(
         return rest is not None and not violations_of(rest)
 
     try:
-        return next((at + 1 for at in reversed(range(len(worlds) - 1)) if ends_well(worlds[at])), 0)
+        first = next((at + 1 for at in reversed(range(len(worlds) - 1)) if ends_well(worlds[at])), 0)
     except SpecError:  # no search may have met that end, so it must not cost the verdict
         return 0
+    # The cluster does nothing wrong, so the mark passes to the operator's write that comes too late.
+    changing = [at for at in range(first, len(worlds)) if first and worlds[at].objects != worlds[at - 1].objects]
+    own = (at for at in changing if _progress(worlds[at]) != _progress(worlds[at - 1]))
+    return next(own, first) if first in changing else first
+
+
+def _progress(w: World) -> object:
+    """What the steps of the user and the operator change, but not those of the cluster."""
+    return w.done, [each.replies for each in w.runs]
 
 
 def first_repeated_step(run: FaultFreeRun, worlds: Sequence[World]) -> int:

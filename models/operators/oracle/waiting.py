@@ -21,8 +21,8 @@ from clusterproof.models.operators.steps.deliveries import reads_an_invention
 from clusterproof.models.operators.steps.environment import is_being_deleted
 from clusterproof.models.operators.steps.move import Move
 from clusterproof.models.operators.steps.requests import changes, request_title
-from clusterproof.models.operators.steps.workloads import BECOME_READY, PODS
-from clusterproof.models.operators.world import DelayedTask, Sleep, Task, World
+from clusterproof.models.operators.steps.workloads import BECOME_READY
+from clusterproof.models.operators.world import PODS, DelayedTask, Sleep, Task, World
 
 
 def lacks_of_the_container(m: Model, moves: Sequence[Move]) -> Iterator[tuple[Key, str]]:

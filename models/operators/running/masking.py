@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 import base64
+import json
 from collections.abc import Iterable, Iterator
 from contextlib import suppress
 from itertools import groupby
@@ -53,8 +54,9 @@ class Masks:
 
 
 def _spellings(value: str) -> Iterator[str]:
-    """A value, and what base64 makes of it alone and inside a longer text, such as `user:password`."""
+    """A value, also as in JSON, and what base64 makes of it alone and inside a longer text, such as `user:password`."""
     yield value
+    yield from (json.dumps(value, ensure_ascii=each)[1:-1] for each in (True, False))
     yield base64.b64encode(value.encode()).decode()
     for start in range(3):
         part = value.encode()[start:]

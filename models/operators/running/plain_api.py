@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import json
 from collections.abc import Callable, Mapping
 from urllib.parse import urlencode
 
@@ -113,7 +114,8 @@ class Api:
         try:
             return self._server.kind(name, api_version)
         except LookupError:
-            entered_sandbox().refuse(f"uses the unknown kind {name}", "its CustomResourceDefinition into crds=")
+            kind = {"apiVersion": api_version or "GROUP/VERSION", "kind": name}
+            entered_sandbox().refuse(f"uses the unknown kind {name}", f"crds=[{json.dumps(kind)}], or its whole CRD")
 
     def _locate(self, body: Body) -> tuple[Kind, str, str]:
         metadata = body.get("metadata", {})

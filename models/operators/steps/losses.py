@@ -2,9 +2,12 @@
 
 from __future__ import annotations
 
+from collections.abc import Callable, Iterator
+
 from clusterproof.models.operators.api_server import Stored
 from clusterproof.models.operators.model import Model
-from clusterproof.models.operators.steps.environment import is_being_deleted
+from clusterproof.models.operators.steps.environment import garbage_is_collected, is_being_deleted
+from clusterproof.models.operators.steps.move import Move
 from clusterproof.models.operators.steps.requests import changes
 from clusterproof.models.operators.world import Call, Loss, Run, World
 
@@ -21,21 +24,28 @@ def with_losses(m: Model, before: World, w: World, run: Run, asked: Call) -> Wor
             continue
         is_data = key[0] in DATA_RESOURCES and _has_living_owner(m, before, old)
         if new is None or is_being_deleted(new):
-            losses.append(Loss(key, group_of(old), is_data))
+            losses.append(Loss(key, is_data, is_repeated=key in w.deleted))
         # At a deadline, it is a rotation.
         elif is_data and asked.used_random and not w.clock_jumps and _is_regenerated(m, old, new, run):
-            losses.append(Loss(key, group_of(old), is_data, overwritten=True))
+            losses.append(Loss(key, is_data, overwritten=True))
     present = {each.key for each in w.objects} if w.implicit_owners else ()
     return w._replace(
         losses=tuple(each for each in losses if each.is_data or w.has_waited),  # no property judges the others
+        deleted=w.deleted.union(each.key for each in losses if w.has_waited and not each.overwritten),
         implicit_owners=tuple(each for each in w.implicit_owners if each[0] in present),
     )
 
 
-def group_of(stored: Stored) -> str:
-    """The name of an object, with * for a generated end. Such names vary between runs, so these objects count alike."""
-    prefix = stored.body()["metadata"].get("generateName")
-    return f"{prefix}*" if prefix else stored.name
+def collecting_moves(m: Model, w: World, is_wanted: Callable[[str], bool] = bool) -> list[Move]:
+    """The moves of the garbage collector with the data that they delete, because the operator may have caused that."""
+
+    def losses(after: World) -> Iterator[Loss]:
+        for key, old, new in changes(w.objects, after.objects):
+            if key[0] in DATA_RESOURCES and old and not is_being_deleted(old) and (not new or is_being_deleted(new)):
+                yield Loss(key)
+
+    moves = garbage_is_collected(m, w, is_wanted)
+    return [e._replace(world=e.world._replace(losses=(*losses(e.world),))) for e in moves] if w.has_waited else moves
 
 
 def _has_living_owner(m: Model, w: World, stored: Stored) -> bool:

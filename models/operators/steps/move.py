@@ -7,7 +7,9 @@ from typing import Literal, NamedTuple
 from clusterproof.models.operators.api_server import Request, Response
 from clusterproof.models.operators.world import Call, RunResult, Task, World
 
-Actor = Literal["user", "operator", "old leader", "cache", "garbage collector", "workloads", "clock", "API server"]
+Actor = Literal[
+    "user", "operator", "old leader", "cache", "garbage collector", "kubelet", "workloads", "clock", "API server"
+]
 Refusal = Literal[403, 422]
 Lost = Literal["", "request", "reply"] | Refusal
 """What a call loses. With a status code, a policy refuses the write, which then has no effect."""

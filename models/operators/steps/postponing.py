@@ -20,11 +20,10 @@ from clusterproof.models.kubernetes.decisions.deletion import FOREGROUND_FINALIZ
 from clusterproof.models.operators.api_server import Key, Kind, Objects, Request, Stored
 from clusterproof.models.operators.model import Model
 from clusterproof.models.operators.steps import environment
-from clusterproof.models.operators.steps.configuration import used_by
+from clusterproof.models.operators.steps.configuration import runs_containers, used_by
 from clusterproof.models.operators.steps.move import Move
 from clusterproof.models.operators.steps.reconciling import begin, next_call
 from clusterproof.models.operators.steps.requests import changes, name_in, read, request_title
-from clusterproof.models.operators.steps.workloads import PODS
 from clusterproof.models.operators.world import CannotFollowError, Sleep, World
 
 _FINALIZERS_OF_OWNERS = (f'"{FOREGROUND_FINALIZER}"', f'"{ORPHAN_FINALIZER}"')
@@ -154,9 +153,9 @@ class Postponing:
 
 def _involved(m: Model, w: World, move: Move) -> Iterator[Stored]:
     """What a move changes, before and after. A workload also reads its spec and its pods, and a pod what it uses."""
-    for key, old, new in changes(w.objects, move.world.objects):
+    for _, old, new in changes(w.objects, move.world.objects):
         yield from filter(None, (old, new))
-        if key[0] == PODS and new and move.actor == "workloads":
+        if new and runs_containers(m, new) and move.actor == "workloads":
             yield from (each for each in w.objects if each.key in used_by(new))
     for uid in (m.uid_in(each.text) for each in w.objects if m.title(each.key) == move.label):
         yield from (each for each in w.objects if uid in each.text)

@@ -126,7 +126,7 @@ def _with_objects(m: Model, w: World, objects: Objects) -> World:
     changed = [
         each for each in changes(w.objects, objects) if not (each[1] and each[2] and each[1].text == each[2].text)
     ]
-    w = w._replace(objects=objects, old_configurations=old_configurations(w, objects))
+    w = w._replace(objects=objects, old_configurations=old_configurations(m, w, objects))
     for key, old, new in changed:
         if not m.operator.watches(key[0]):
             continue

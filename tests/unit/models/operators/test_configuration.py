@@ -55,8 +55,8 @@ def test_crash_before_the_restart_leaves_the_old_configuration(use):
     (trace,) = answers(system())["same-end"].traces
 
     assert trace.why.happened[0].startswith("Pod/x still runs with an earlier ConfigMap/x")
-    assert 'ignore=["Pod/*.oldConfiguration"]' in trace.why.change[0]
-    assert answers(system(ignore=["Pod/*.oldConfiguration"])) == {}
+    assert 'ignore=["*.oldConfiguration"]' in trace.why.change[0]
+    assert answers(system(ignore=["*.oldConfiguration"])) == {}
     assert answers(system(faults={})) == {}
 
 
