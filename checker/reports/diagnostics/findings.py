@@ -264,10 +264,8 @@ def step_lines(trace: Trace, space: int) -> list[str]:
         time = f"{time_text(step.at_seconds):>5}  " if timed else ""
         text, last = f"{label:>{width}}  {time}{step_text(step)}", number
         change = f"   {change_cells(step.changes[0])}" if step.changes else ""
-        if number == trace.onset:
-            text += f"   {mark_of_step(trace, number)}"
-        elif len(text + change) <= space:
-            text += change
+        text += change if len(text + change) <= space else ""
+        text += f"   {mark_of_step(trace, number)}" if number == trace.onset else ""
         lines += wrap(text, space, subsequent_indent=" " * (width + 2), break_on_hyphens=False) if step.line else [text]
     return [*lines, *filter(None, [ending(trace)])]
 

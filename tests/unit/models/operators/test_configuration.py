@@ -1,5 +1,7 @@
 """A pod keeps the ConfigMaps and Secrets with which it started."""
 
+import secrets
+
 import pytest
 from support.operators.checking import answers, happened, new, system_of
 
@@ -90,3 +92,46 @@ def test_edit_without_a_restart_fails_unless_the_kubelet_updates_the_files(use):
         assert any(".oldConfiguration.ConfigMap/x (after an edit)" in each for each in result.assumptions)
     else:
         assert "still runs with an earlier ConfigMap/x" in happened(system, "history-does-not-matter")
+
+
+@pytest.mark.parametrize(("key", "refuted"), [("size", ["history-does-not-matter"]), ("port", [])])
+def test_only_the_keys_and_containers_that_are_concerned_count(key, refuted):
+    """The new image of a sidecar does not restart the container that has read the key."""
+    variable = {"name": "A", "valueFrom": {"configMapKeyRef": {"name": "x", "key": key}}}
+
+    def reconcile(api, name):
+        thing = api.get("Thing", name)
+        size = str(thing["spec"]["size"])
+        api.apply({"kind": "ConfigMap", "metadata": {"name": name}, "data": {"size": size, "port": "80"}}, owner=thing)
+        containers = [CONTAINER | {"env": [variable]}, {"name": "sidecar", "image": f"sidecar:{size}"}]
+        api.apply({"kind": "Pod", "metadata": {"name": name}, "spec": {"containers": containers}}, owner=thing)
+
+    assert [*answers(system_of(reconcile, GROWS, faults={}))] == refuted
+
+
+@pytest.mark.parametrize("watches", [[], ["Pod"]])
+def test_data_that_only_a_fault_changes_is_noticed_with_and_without_pods(watches):
+    """After a crash, the operator draws a second token."""
+
+    def reconcile(api, name):
+        thing = api.get("Thing", name)
+        if "status" not in thing:
+            api.apply({"kind": "ConfigMap", "metadata": {"name": name}, "data": {"token": secrets.token_hex()}})
+            deploy(api, thing, "variable")
+            api.patch_status("Thing", name, {"done": True})
+
+    system = system_of(reconcile, [new()], watches=watches, faults={"crash": 1})
+
+    assert "still runs with an earlier ConfigMap/x" in happened(system, "same-end")
+
+
+def test_workload_that_is_never_restarted_excuses_no_other():
+    """Both mount the same ConfigMap."""
+
+    def reconcile(api, name):
+        restarts_at_a_change("volume")(api, name)
+        api.apply({"kind": "Pod", "metadata": {"name": "reloading"}, "spec": USES["volume"]})
+
+    system = system_of(reconcile, GROWS, owns=["Pod"], faults={"crash": 1})
+
+    assert happened(system, "same-end").startswith("Pod/x still runs")

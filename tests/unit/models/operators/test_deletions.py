@@ -53,20 +53,57 @@ def test_advice_for_a_rebuilt_object_works():
     assert NEEDLESS in answers(system_of(operator, switches(False, True), may_rebuild=["ConfigMap/y"], **STALE))
 
 
+def test_may_rebuild_does_not_allow_the_loss_of_data():
+    """That holds for a Secret that the operator deletes, and for a claim that goes with its rebuilt owner."""
+
+    def reconcile(api, name):
+        thing = api.get("Thing", name)
+        try:
+            owner = api.apply({"kind": "ConfigMap", "metadata": {"name": name}}, owner=thing)
+        except ApiError:
+            api.delete("ConfigMap", name)
+            raise
+        api.apply({"kind": "PersistentVolumeClaim", "metadata": {"name": name}, "spec": DISK}, owner=owner)
+
+    cascading = system_of(reconcile, [new()], owns=["ConfigMap"], may_rebuild="ConfigMap", faults={"lose-request": 1})
+    stale = optional_child("Secret", confirms=False), switches(True, False, True)
+
+    assert "PersistentVolumeClaim/x is deleted" in happened(cascading, "no-data-is-lost")
+    assert [*answers(system_of(*stale, may_rebuild=["Secret/x"], **STALE))] == ["no-data-is-lost"]
+
+
+@pytest.mark.parametrize("confirms", [False, True])
+def test_second_replacement_is_needless(confirms):
+    """The fault-free run also replaces the child after the edit, but only once."""
+
+    def reconcile(api, name):
+        thing, child = api.get("Thing", name, live=confirms), api.find("Lease", name)
+        spec = {"holderIdentity": str(thing["spec"]["on"])}
+        if child and child["spec"] != spec:
+            api.delete("Lease", name)
+        if not child or child["spec"] != spec:
+            api.create({"kind": "Lease", "metadata": {"name": name}, "spec": spec}, owner=thing)
+
+    assert [*answers(system_of(reconcile, switches(False, True), **STALE))] == [NEEDLESS] * (not confirms)
+
+
+@pytest.mark.parametrize("is_generated", [True, False])
 @pytest.mark.parametrize("kept", [slice(1), slice(-1, None), slice(0)])
-def test_objects_with_generated_names_are_counted(kept):
-    """Either of two duplicates may go, but not both."""
+def test_objects_whose_names_vary_are_counted(kept, is_generated):
+    """Either of two duplicates may go, but not both. The advice has no random name."""
 
     def reconcile(api, name):
         copies = api.list("ConfigMap")
         for each in (each for each in copies if len(copies) > 1 and each not in copies[kept]):
             api.delete("ConfigMap", each["metadata"]["name"])
         if not copies:
-            api.create({"kind": "ConfigMap", "metadata": {"generateName": "x-"}}, owner=api.get("Thing", name))
+            metadata = {"generateName": "x-"} if is_generated else {"name": f"x-{secrets.token_hex(3)}"}
+            api.create({"kind": "ConfigMap", "metadata": metadata}, owner=api.get("Thing", name))
 
-    system = system_of(reconcile, [new()], owns=["ConfigMap"], faults={"two-leaders": 1})
+    found = answers(system_of(reconcile, [new()], owns=["ConfigMap"], faults={"two-leaders": 1}))
 
-    assert (NEEDLESS in answers(system)) == (kept == slice(0))
+    assert (NEEDLESS in found) == (kept == slice(0))
+    assert NEEDLESS not in found or 'may_rebuild=["ConfigMap/x-*"]' in found[NEEDLESS].traces[0].why.change[0]
 
 
 def test_each_object_of_a_deleted_collection_is_judged(kopf_system):

@@ -81,3 +81,40 @@ def test_red_begins_with_the_first_repeated_task_of_an_endless_run():
     writes = [number for number, step in enumerate(trace.steps, start=1) if "patch status" in step.line]
 
     assert trace.onset == writes[1]
+
+
+def test_mark_passes_from_the_cluster_to_the_write_that_comes_too_late():
+    """The run is lost once the pod has started, but the operator could have written its ConfigMap first."""
+    spec = {"containers": [{"name": "c", "image": "c", "envFrom": [{"configMapRef": {"name": "x"}}]}]}
+
+    def reconcile(api, name):
+        if not api.find("Pod", name):
+            api.create({"kind": "ConfigMap", "metadata": {"name": name}, "data": {"a": "early"}})
+            api.create({"kind": "Pod", "metadata": {"name": name}, "spec": spec})
+            api.patch("ConfigMap", name, {"data": {"a": "late"}})
+
+    trace = trace_of(system_of(reconcile, [new()], faults={}), "same-end")
+
+    assert "patch ConfigMap/x" in trace.steps[trace.onset - 1].line
+
+
+def test_stale_secret_shows_no_value():
+    """No line has a password, also if it is short or has quotes."""
+    secret = {
+        "apiVersion": "v1",
+        "kind": "Secret",
+        "metadata": {"name": "s"},
+        "stringData": {"a": 'old"hunter', "b": "17"},
+    }
+
+    def reconcile(api, name):
+        if api.get("Secret", "s")["data"]["b"] != api.get("Secret", "s", live=True)["data"]["b"]:
+            api.apply({"kind": "ConfigMap", "metadata": {"name": name}})
+
+    user = [new(), edit("Secret/s", stringData={"a": 'new"hunter', "b": "18"})]
+    trace = trace_of(
+        system_of(reconcile, user, existing=secret, watches=["Secret"], cached=True, faults={}), "same-end"
+    )
+
+    assert any("(stale cache: .data.a has changed; .data.b has changed)" in step.line for step in trace.steps)
+    assert "hunter" not in trace_text(trace, "")

@@ -180,6 +180,17 @@ RACES = {  # each is wrong only if a step comes early, although no call names th
                 pykube.Pod(api, {"metadata": {"name": name}, "spec": {"containers": [container]}}).create()
                 ensure(name, size=2)
     """,
+    "a workload without pods starts before its ConfigMap changes": """
+        @kopf.on.create("things")
+        def create(**_):
+            for name in "ab":
+                ensure(name, size=1)
+                container = {"name": "a", "image": "a", "envFrom": [{"configMapRef": {"name": name}}]}
+                pod = {"metadata": {"labels": {"app": name}}, "spec": {"containers": [container]}}
+                spec = {"selector": {"matchLabels": {"app": name}}, "template": pod}
+                pykube.Deployment(api, {"metadata": {"name": name}, "spec": spec}).create()
+                ensure(name, size=2)
+    """,
     "a pod gets its node before its claim is deleted": """
         @kopf.on.create("things")
         def create(**_):

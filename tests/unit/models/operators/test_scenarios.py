@@ -321,3 +321,16 @@ def test_service_gets_plain_arguments_beside_an_object():
         store.put(api.get("Thing", name)["spec"], Store)
 
     assert answers(system_of(reconcile, [new()], outside={"store": Store}, faults={})) == {}
+
+
+@pytest.mark.slow
+def test_further_kind_needs_no_whole_definition():
+    """The error for an unknown kind shows the short form."""
+    kind = {"apiVersion": "cert-manager.io/v1", "kind": "Certificate"}
+
+    def reconcile(api, name):
+        api.apply(kind | {"metadata": {"name": name}}, owner=api.get("Thing", name))
+
+    with pytest.raises(SpecError, match=r'write only crds=\[{"apiVersion": "GROUP/VERSION", "kind": "Certificate"}\]'):
+        system_of(reconcile, [new()], owns=["Certificate"])
+    assert answers(system_of(reconcile, [new()], owns=["Certificate"], crds=kind)) == {}
