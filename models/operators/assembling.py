@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from collections.abc import Mapping, Sequence
+from collections.abc import Sequence
 from functools import partial
 from typing import Any, NamedTuple
 
@@ -19,7 +19,7 @@ from clusterproof.models.operators.running.container import SCRATCH, Container, 
 from clusterproof.models.operators.running.guesses import Guesses
 from clusterproof.models.operators.running.loading import existing_path
 from clusterproof.models.operators.running.replacing import functions_in, services_in
-from clusterproof.models.operators.scenario import Apply, Scenario, objects_in
+from clusterproof.models.operators.scenario import Apply, Scenario, definitions_in, objects_in
 from clusterproof.models.operators.starting import Loader
 from clusterproof.models.operators.world import World
 
@@ -61,10 +61,8 @@ def _started(scenario: Scenario, corrections: Sequence[Body], guesses: Guesses) 
     present = [*objects_in(scenario.existing, here)]
     applied = [body for each in scenario.user if isinstance(each, Apply) for body in objects_in(each.manifests, here)]
     definitions, stand_ins = Definitions(), functions_in(outside, guesses)
-    crds = scenario.crds if isinstance(scenario.crds, list | tuple) else [scenario.crds]
-    kinds_only = [dict(each) for each in crds if isinstance(each, Mapping) and each.keys() == {"apiVersion", "kind"}]
-    whole = objects_in([each for each in crds if each not in kinds_only], here)
-    definitions.read([*whole], [*present, *applied, *kinds_only], corrections)
+    kinds_only, crds = definitions_in(scenario.crds, here)
+    definitions.read(crds, [*present, *applied, *kinds_only], corrections)
     setup = Setup(definitions, services_in(stand_ins))
     script = tuple(script_of(setup.server, scenario.user, present, here))
     setup.create(present, script)

@@ -137,6 +137,13 @@ def objects_in(manifests: GivenManifests, relative_to: Path) -> Iterator[Body]:
             yield from objects_in(each, relative_to)
 
 
+def definitions_in(crds: GivenManifests, relative_to: Path) -> tuple[list[Body], list[Body]]:
+    """The dicts that only name a kind, and the other objects. Raises SpecError."""
+    given = [crds] if isinstance(crds, str | Path | Mapping) else crds
+    kinds = [dict(each) for each in given if isinstance(each, Mapping) and {*each} == {"apiVersion", "kind"}]
+    return kinds, [*objects_in([each for each in given if each not in kinds], relative_to)]
+
+
 def _documents(source: str | Path, name: str, *, strict: bool = True) -> Iterator[Body]:
     """The objects in a file or text. strict: False skips other documents, such as a kustomization and its patches."""
     try:

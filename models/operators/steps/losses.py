@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from collections.abc import Callable, Iterator
+from collections.abc import Callable
 
 from clusterproof.models.operators.api_server import Stored
 from clusterproof.models.operators.model import Model
@@ -20,7 +20,7 @@ def with_losses(m: Model, before: World, w: World, run: Run, asked: Call) -> Wor
     for key, old, new in changes(before.objects, w.objects):
         if old is None and new and key[0] in DATA_RESOURCES and "ownerReferences" not in new.text and run.owner:
             w = w._replace(implicit_owners=tuple(sorted({**dict(w.implicit_owners), key: run.owner}.items())))
-        if old is None or is_being_deleted(old):
+        if old is None or is_being_deleted(old) or _is_garbage(m, before, old):
             continue
         is_data = key[0] in DATA_RESOURCES and _has_living_owner(m, before, old)
         if new is None or is_being_deleted(new):
@@ -37,15 +37,22 @@ def with_losses(m: Model, before: World, w: World, run: Run, asked: Call) -> Wor
 
 
 def collecting_moves(m: Model, w: World, is_wanted: Callable[[str], bool] = bool) -> list[Move]:
-    """The moves of the garbage collector with the data that they delete, because the operator may have caused that."""
+    """The moves of the garbage collector, with the data that goes because the operator has deleted its owner."""
+    names = {key[2] for key in w.deleted}
 
-    def losses(after: World) -> Iterator[Loss]:
-        for key, old, new in changes(w.objects, after.objects):
-            if key[0] in DATA_RESOURCES and old and not is_being_deleted(old) and (not new or is_being_deleted(new)):
-                yield Loss(key)
+    def recorded(move: Move) -> Move:
+        changed = changes(w.objects, move.world.objects) if names else ()
+        deleted = (old for _, old, new in changed if old and (new is None or is_being_deleted(new)))
+        gone = [each for each in deleted if not is_being_deleted(each) and names & _owners(each, "name")]
+        losses = tuple(Loss(each.key) for each in gone if each.resource in DATA_RESOURCES)
+        return move._replace(world=move.world._replace(losses=losses, deleted=w.deleted.union(e.key for e in gone)))
 
-    moves = garbage_is_collected(m, w, is_wanted)
-    return [e._replace(world=e.world._replace(losses=(*losses(e.world),))) for e in moves] if w.has_waited else moves
+    return [*map(recorded, garbage_is_collected(m, w, is_wanted))]
+
+
+def _is_garbage(m: Model, w: World, stored: Stored) -> bool:
+    """Whether all owners of an object are gone. It may be the namesake of a needed one, made after a stale read."""
+    return bool(owners := _owners(stored)) and owners.isdisjoint(m.uid_in(each.text) for each in w.objects)
 
 
 def _has_living_owner(m: Model, w: World, stored: Stored) -> bool:
@@ -59,8 +66,8 @@ def _has_living_owner(m: Model, w: World, stored: Stored) -> bool:
     return any(m.uid_in(each.text) in owners for each in living)
 
 
-def _owners(stored: Stored) -> set[str]:
-    return {each["uid"] for each in stored.body()["metadata"].get("ownerReferences", ())}
+def _owners(stored: Stored, field: str = "uid") -> set[str]:
+    return {each[field] for each in stored.body()["metadata"].get("ownerReferences", ())}
 
 
 def _is_regenerated(m: Model, old: Stored, new: Stored, run: Run) -> bool:

@@ -81,7 +81,7 @@ def test_operator_that_deletes_old_pods_is_proved():
         api.apply(workload("StatefulSet", thing, **ON_DELETE), owner=thing)
         for pod in api.list("Pod"):
             if pod["spec"]["containers"][0]["image"] != thing["spec"]["image"]:
-                api.delete("Pod", pod["metadata"]["name"])
+                api.delete("Pod", pod["metadata"]["name"], uid=pod["metadata"]["uid"])
 
     assert answers(system_of(reconcile, RELEASE, owns=["StatefulSet"], faults={"crash": 1})) == {}
 
