@@ -45,6 +45,7 @@ Workloads:
     Every pod starts on the node `node`. A deleted one stays for a while, and a claim stays until its pods are gone.
 
 The operator's code:
+    - Its own namespace is `default`.
     - Global variables, class attributes, closures and `functools.cache` are part of the state, and a crash resets them.
     - Each reconcile gets other random values and private keys. If they decide which calls it makes, or if the code
       orders resourceVersions, there is no proof.

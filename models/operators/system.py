@@ -67,16 +67,14 @@ def operator_system(
 ) -> System[OperatorState]:
     """Return a system that runs an operator's own code against a model of the API server. Raises SpecError.
 
-    Manifests are a file, a folder, YAML text, a dict, or a list of these. Paths are relative to the calling file, or
-    else to the current folder. The operator's own namespace is `default`.
+    Manifests are as for `apply`. Paths start at the calling file, or else at the current folder.
 
     Args:
         operator: a file or module with kopf handlers or a function `reconcile`; a list of files, as for `kopf run`;
             "FILE.py:FUNCTION"; or the function itself, which may be async, and gets `name` and `namespace`.
         user: the steps `apply`, `edit`, `delete` and `wait`, in order. The user may stop after any of them.
-        crds: your CustomResourceDefinitions. Those that the operator writes at its start count, too. A kind gets a
-            permissive one with a status subresource if the user applies it, if a real client creates it, or if you
-            give only {"apiVersion": "cert-manager.io/v1", "kind": "Certificate"} here.
+        crds: your CustomResourceDefinitions; those that the operator writes at its start count, too. A kind that the
+            user applies, or that you give as only {"apiVersion": ..., "kind": ...}, gets a permissive one with status.
         existing: the objects at the start, with their status. An owner reference finds its owner by name.
         kind: the kind that a function reconciles; default: the custom kind that the user applies.
         owns: kinds whose changes call a function for the owner with `controller: true`, which `owner=` sets.
@@ -97,10 +95,9 @@ def operator_system(
         may_stay: objects and fields that are meant to outlast a deletion or an edit. A fault must not change them.
         may_rebuild: objects that the operator deletes and makes again on purpose, to recover from a fault.
     """
-    here = Path(sys._getframe(1).f_globals.get("__file__") or "-").resolve().parent  # noqa: SLF001  # pyright: ignore[reportPrivateUsage]
     scenario = Scenario(
         operator=operator,
-        here=here,
+        here=Path(sys._getframe(1).f_globals.get("__file__") or "-").resolve().parent,  # noqa: SLF001  # pyright: ignore[reportPrivateUsage]
         user=checked_steps(user),
         crds=crds,
         existing=existing,
@@ -117,11 +114,10 @@ def operator_system(
         may_stay=may_stay,
         may_rebuild=may_rebuild,
     )
-    system = _advised_system(scenario, USUAL_FAULTS if faults is None else faults)
-    return evolve(system, named_faults=tuple(faults or ()))
+    return _advised_system(scenario, faults)
 
 
-def _advised_system(scenario: Scenario, faults: Mapping[str, int]) -> System[OperatorState]:
+def _advised_system(scenario: Scenario, faults: Mapping[str, int] | None) -> System[OperatorState]:
     """The system of a scenario. An error or an obstacle names all that the scenario lacks."""
     try:
         oracle, assumptions = assembled(scenario)
@@ -131,7 +127,8 @@ def _advised_system(scenario: Scenario, faults: Mapping[str, int]) -> System[Ope
     obstacle = _obstacle(oracle)
     advised = with_later_advice(as_stop(obstacle), scenario, _trial)
     advised = UnsupportedStep(advised) if isinstance(obstacle, CannotFollowError) else advised
-    return _system(oracle, faults, scenario.invariants, assumptions, advised)
+    system = _system(oracle, USUAL_FAULTS if faults is None else faults, scenario.invariants, assumptions, advised)
+    return evolve(system, named_faults=tuple(faults or ()))
 
 
 def _trial(scenario: Scenario) -> Trial:

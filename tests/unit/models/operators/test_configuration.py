@@ -49,7 +49,7 @@ def restarts_at_a_change(use):
 
 @pytest.mark.parametrize("use", ["variable", "volume"])
 def test_crash_before_the_restart_leaves_the_old_configuration(use):
-    """The objects are those of a fault-free run. The way out of the message works."""
+    """The objects are those of a fault-free run, and the way out that the message names works."""
 
     def system(**arguments):
         return system_of(restarts_at_a_change(use), GROWS, owns=["Pod"], **{"faults": {"crash": 1}} | arguments)

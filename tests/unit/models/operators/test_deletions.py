@@ -90,7 +90,7 @@ def test_second_replacement_is_needless(confirms):
 @pytest.mark.parametrize("is_generated", [True, False])
 @pytest.mark.parametrize("kept", [slice(1), slice(-1, None), slice(0)])
 def test_objects_whose_names_vary_are_counted(kept, is_generated):
-    """Either of two duplicates may go, but not both. The advice has no random name."""
+    """Either of two duplicates may go, but not both, and the advice has no random name."""
 
     def reconcile(api, name):
         copies = api.list("ConfigMap")
