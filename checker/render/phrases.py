@@ -128,7 +128,7 @@ def mark(trace: Trace) -> str:
 def flag_of(trace: Trace) -> tuple[int, str]:
     """The step at which the flaw begins, with a few words for it; 0 if the trace marks no such step."""
     if lost := trace.no_way_back:
-        return lost.step, NO_WAY_BACK + " since the wait" * lost.is_wait
+        return lost.step, f"{NO_WAY_BACK} since the wait" if lost.is_wait else NO_WAY_BACK
     return trace.onset, ONSET
 
 
@@ -136,7 +136,7 @@ def mark_of_step(trace: Trace, number: int) -> str:
     """What stands beside a step: its flag, or `mark` for the last one."""
     flagged, flag = flag_of(trace)
     if number and number == flagged:
-        return f"<- {flag}" + " before this step" * bool(trace.no_way_back and trace.no_way_back.is_wait)
+        return f"<- {flag} before this step" if trace.no_way_back and trace.no_way_back.is_wait else f"<- {flag}"
     return mark(trace) if number == len(trace.steps) else ""
 
 

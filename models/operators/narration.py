@@ -9,7 +9,7 @@ from collections.abc import Iterator, Sequence
 from http import HTTPStatus
 from typing import Any
 
-from clusterproof.models.operators.api_server import Objects, Request, Response, Stored
+from clusterproof.models.operators.api_server import Request, Response, Stored
 from clusterproof.models.operators.model import Model
 from clusterproof.models.operators.oracle.comparable_state import body_of, fields_of
 from clusterproof.models.operators.oracle.patterns import shown
@@ -102,7 +102,7 @@ def _call_line(m: Model, w: World, move: Move, call: Call) -> str:
     if move.lost == "request":
         return f"{place}: {asked} -> the request is lost"
     outcome = _outcome(m, w, move, call)
-    return f"{place}: {asked} -> {outcome}" + ", but the reply is lost" * (move.lost == "reply")
+    return f"{place}: {asked} -> {outcome}{', but the reply is lost' if move.lost == 'reply' else ''}"
 
 
 def _request_text(m: Model, move: Move, call: Call) -> str:
@@ -134,27 +134,27 @@ def _outcome(m: Model, w: World, move: Move, call: Call) -> str:
         return f"{outcome} (cache)"
     if _api_outcome(live) != outcome:
         return f"{outcome} (stale cache; really {_api_outcome(live)})"
-    seen, real = (_objects_in(m, request, each) for each in (reply, live))
-    key, old, new = changes(seen, real)[0]
-    really = _what_is_stale(m, old, new) if old and new else "is really gone" if old else "is missing"
-    return f"{outcome} (stale cache: {f'{m.title(key)} ' * ('items' in reply.body())}{really})"
+    return f"{outcome} (stale cache: {next(_stale_objects(m, request, reply, live), 'an earlier list')})"
 
 
-def _objects_in(m: Model, request: Request, reply: Response) -> Objects:
-    """The objects in the reply to a read."""
-    kind = m.target(request).kind
-    assert kind is not None
-    bodies = reply.body().get("items", [reply.body()])
-    return tuple(
-        Stored(kind.resource, each["metadata"].get("namespace", ""), each["metadata"]["name"], json.dumps(each))
-        for each in bodies
-    )
+def _stale_objects(m: Model, request: Request, *replies: Response) -> Iterator[str]:
+    """What differs between the replies of the cache and of the API server. The objects of a list are named."""
+    target = m.target(request)
+    resource, is_list = target.kind.resource if target.kind else "", target.verb == "list"
+
+    def stored(body: Any) -> Stored:
+        return Stored(resource, body["metadata"].get("namespace", ""), body["metadata"]["name"], json.dumps(body))
+
+    seen, real = (tuple(map(stored, each.body()["items"] if is_list else [each.body()])) for each in replies)
+    for key, old, new in changes(seen, real):
+        really = _what_is_stale(m, old, new) if old and new else "is really gone" if old else "is missing"
+        yield f"{m.title(key)} {really}" if is_list else really
 
 
 def _what_is_stale(m: Model, seen: Stored, real: Stored) -> str:
     """The fields that the operator has read, with their true values. Those of the spec come first."""
     if m.uid_in(seen.text) != m.uid_in(real.text):
-        return "an earlier object of this name" + ", which was being deleted" * is_being_deleted(seen)
+        return f"an earlier object of this name{', which was being deleted' if is_being_deleted(seen) else ''}"
     old, new = (dict(_leaves(body_of(m, each), "")) for each in (seen, real))
     paths = sorted((at for at in old | new if old.get(at) != new.get(at)), key=lambda at: not at.startswith(".spec"))
     fields = [f"{at} is {old.get(at, 'unset')}, really {new.get(at, 'unset')}" for at in paths]

@@ -4,6 +4,7 @@ from __future__ import annotations
 
 from collections.abc import Callable, Sequence
 
+from clusterproof.deadlines import Overdue
 from clusterproof.errors import SpecError
 from clusterproof.models.operators.model import Model
 from clusterproof.models.operators.oracle.fault_free import FaultFreeRun, Plan
@@ -21,7 +22,7 @@ def step_that_changes_the_end(
 
     try:
         first = next((at + 1 for at in reversed(range(len(worlds) - 1)) if ends_well(worlds[at])), 0)
-    except SpecError:  # no search may have met that end, so it must not cost the verdict
+    except SpecError, Overdue:  # no search may have met that end, so it must not cost the verdict
         return 0
     # The cluster does nothing wrong, so the mark passes to the operator's write that comes too late.
     changing = [at for at in range(first, len(worlds)) if first and worlds[at].objects != worlds[at - 1].objects]
