@@ -62,10 +62,12 @@ def test_red_begins_where_the_ends_part():
 
 
 def test_red_begins_with_the_loop():
-    """The claim is false from the first step on, because the operator is busy."""
+    """That is its first round, although the claim is false from the first step on, because the operator is busy."""
     trace = trace_of(systems.kopf_claim(), "comes-to-rest")
 
-    assert red_rows(trace) == sum(row[-1] > trace.loop_from for row in rows_of(trace)) < len(rows_of(trace)) - 2
+    assert trace.onset < trace.loop_from
+    assert "409 AlreadyExists" in trace.steps[trace.onset - 1].line
+    assert red_rows(trace) == sum(row[-1] >= trace.onset for row in rows_of(trace)) < len(rows_of(trace)) - 2
 
 
 def test_red_begins_with_the_first_repeated_task_of_an_endless_run():
