@@ -201,3 +201,17 @@ def test_deployment_counts_its_rollouts():
     user = [*RELEASE, edit("Thing/x", spec={"replicas": 1})]
     assert answers(system_of(reconcile, user, faults={}, invariants=[note_revision], ignore=["Pod", "seen"])) == {}
     assert seen == {None, "1", "2"}
+
+
+def test_conflict_with_a_new_observed_generation_is_retried():
+    """A stale spec scales the workload down, and its controller only notes that before the operator scales it up."""
+
+    def reconcile(api, name):
+        thing = api.get("Thing", name)
+        found = api.find("StatefulSet", name) or api.create(workload("StatefulSet", thing), owner=thing)
+        if found["spec"]["replicas"] != thing["spec"]["replicas"]:
+            api.update(found | {"spec": found["spec"] | {"replicas": thing["spec"]["replicas"]}})
+
+    user = [new(image="v1", replicas=1), edit("Thing/x", spec={"replicas": 2})]
+
+    assert answers(system_of(reconcile, user, cached=True, faults={"stale-restart": 1})) == {}
