@@ -18,7 +18,7 @@ from clusterproof.models.operators.steps.losses import collecting_moves
 from clusterproof.models.operators.steps.move import Lost, Move, Refusal
 from clusterproof.models.operators.steps.postponing import Postponing
 from clusterproof.models.operators.steps.workloads import unready
-from clusterproof.models.operators.world import CannotFollowError, World
+from clusterproof.models.operators.world import CannotFollowError, World, is_being_deleted
 from clusterproof.narrated_steps import is_narration_collected
 from clusterproof.runtime.recorder import current_recorder
 
@@ -85,7 +85,7 @@ def _signs(m: Model, w: World) -> str:
         "unready": unready(m, w.objects),
         "deadline": any(each.deadline for each in w.delayed),
         "rest": environment.is_at_rest(m, w),
-        "deleting": any(map(environment.is_being_deleted, w.objects)),
+        "deleting": any(map(is_being_deleted, w.objects)),
         "loss": w.losses,
     }
     due_resources = dict.fromkeys(each.key[0] for each in w.events if environment.is_due(m, w, each.key[0]))

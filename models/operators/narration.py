@@ -15,11 +15,20 @@ from clusterproof.models.operators.oracle.comparable_state import body_of, field
 from clusterproof.models.operators.oracle.patterns import shown
 from clusterproof.models.operators.running.outside import RAISED
 from clusterproof.models.operators.running.programs import PROGRAM
-from clusterproof.models.operators.steps.environment import is_being_deleted
 from clusterproof.models.operators.steps.move import Move
 from clusterproof.models.operators.steps.reconciling import REFUSALS, TIMEOUT, startable
 from clusterproof.models.operators.steps.requests import changes, read, request_title
-from clusterproof.models.operators.world import NO_OBJECT, Call, RunResult, ServiceCall, Sleep, Task, World, find_object
+from clusterproof.models.operators.world import (
+    NO_OBJECT,
+    Call,
+    RunResult,
+    ServiceCall,
+    Sleep,
+    Task,
+    World,
+    find_object,
+    is_being_deleted,
+)
 from clusterproof.narrated_steps import Arrow
 from clusterproof.system import ChangedField
 from clusterproof.wording import limited

@@ -310,6 +310,16 @@ def find_object(objects: Objects, key: Key) -> Stored | None:
     return next((each for each in objects if each[:3] == key), None)
 
 
+def is_being_deleted(stored: Stored) -> bool:
+    """Whether an object waits for its finalizers."""
+    return "deletionTimestamp" in stored.text and "deletionTimestamp" in stored.body()["metadata"]
+
+
+def is_deletion(old: Stored | None, new: Stored | None) -> bool:
+    """Whether a change removes a living object, or begins its deletion."""
+    return old is not None and not is_being_deleted(old) and (new is None or is_being_deleted(new))
+
+
 _COUNTED = re.compile(r'"(generation|observedGeneration)": ?\d+')
 
 

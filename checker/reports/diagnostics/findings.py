@@ -14,6 +14,7 @@ from clusterproof.checker.render.phrases import (
     claim_of,
     code_rows,
     ending,
+    loop_steps,
     mark_of_step,
     reasons,
     step_text,
@@ -286,5 +287,5 @@ def _shown_steps(trace: Trace) -> set[int]:
     since = sorted({witness.since_step for witness in trace.why.witnesses} - {0}) if trace.why else []
     own = (n for n, step in enumerate(trace.steps, start=1) if step.is_own and n not in causes)
     lost = [trace.no_way_back.step] if trace.no_way_back and trace.no_way_back.step not in causes else []
-    loop = () if causes or trace.loop_from is None else range(trace.loop_from + 1, count + 1)  # it is the only cause
+    loop = () if causes else loop_steps(trace)  # it is the only cause
     return {*[*lost, *causes, *since][: MAX_STEPS - 1], *([*own] or loop)[-MAX_OWN_STEPS:], count}

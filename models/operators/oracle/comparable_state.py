@@ -15,9 +15,8 @@ from clusterproof.models.operators.api_server import Stored
 from clusterproof.models.operators.model import Model
 from clusterproof.models.operators.oracle.patterns import Difference
 from clusterproof.models.operators.steps.configuration import runs_containers
-from clusterproof.models.operators.steps.environment import is_being_deleted
 from clusterproof.models.operators.steps.workloads import BECOME_READY, NODE, REVISION_ANNOTATION
-from clusterproof.models.operators.world import PODS, VERSION, World
+from clusterproof.models.operators.world import PODS, VERSION, World, is_being_deleted
 
 OLD_CONFIGURATION = "oldConfiguration"
 """An added field of a pod or a workload: the ConfigMaps and Secrets that have changed since its start.
@@ -41,10 +40,9 @@ def comparable_state(m: Model, w: World) -> tuple[Body, Body]:
         title, body = m.title(stored.key), body_of(m, _without_allocations(stored, addresses))
         for name in (name for key, name in w.results if key == stored.key):
             body.get("status", {}).pop(name, None)  # whether those handlers ran at all depends on the timing
-        if stored.resource in BECOME_READY and any(e.targets(stored.key) and "status" in e.body for e in edits):
-            body.pop("status", None)  # it depends on whether the user came before the kubelet or the controller
-        if stored.resource in BECOME_READY and is_being_deleted(stored):
-            body.pop("status", None)  # it depends on whether the deletion came before them
+        has_status_edit = any(each.targets(stored.key) and "status" in each.body for each in edits)
+        if stored.resource in BECOME_READY and (has_status_edit or is_being_deleted(stored)):
+            body.pop("status", None)  # it depends on whether that came before the kubelet or the controller
         if runs_containers(m, stored):
             uses = sorted(each.use for each in w.old_configurations if each.pod == stored.key)
             copied = {each.source for each in uses if each.is_copy}

@@ -16,9 +16,9 @@ from clusterproof.models.operators.oracle.comparable_state import OLD_CONFIGURAT
 from clusterproof.models.operators.oracle.ends import Ends
 from clusterproof.models.operators.oracle.fault_free import Plan
 from clusterproof.models.operators.oracle.patterns import Difference, differences
-from clusterproof.models.operators.steps.environment import is_being_deleted, target_of
+from clusterproof.models.operators.steps.environment import target_of
 from clusterproof.models.operators.steps.requests import changes
-from clusterproof.models.operators.world import World, find_object
+from clusterproof.models.operators.world import World, find_object, is_being_deleted
 
 CLAIM = "PersistentVolumeClaim/"
 _RECORDS = (("status",), (OLD_CONFIGURATION,))

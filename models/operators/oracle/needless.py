@@ -8,8 +8,7 @@ from clusterproof.data_classes import define
 from clusterproof.models.operators.api_server import Key, Objects
 from clusterproof.models.operators.oracle.ends import Ends
 from clusterproof.models.operators.oracle.fault_free import Plan
-from clusterproof.models.operators.steps.environment import is_being_deleted
-from clusterproof.models.operators.world import Loss, World
+from clusterproof.models.operators.world import Loss, World, is_being_deleted
 
 
 @define(eq=False, slots=False)

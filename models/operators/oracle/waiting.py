@@ -18,11 +18,10 @@ from clusterproof.models.operators.oracle.fault_free import FaultFreeRun
 from clusterproof.models.operators.oracle.inputs import WITH_DATA, advice_for_input, keys_read_near
 from clusterproof.models.operators.running.anything import INVENTED_TEXT
 from clusterproof.models.operators.steps.deliveries import reads_an_invention
-from clusterproof.models.operators.steps.environment import is_being_deleted
 from clusterproof.models.operators.steps.move import Move
 from clusterproof.models.operators.steps.requests import changes, request_title
 from clusterproof.models.operators.steps.workloads import BECOME_READY
-from clusterproof.models.operators.world import PODS, DelayedTask, Sleep, Task, World
+from clusterproof.models.operators.world import PODS, DelayedTask, Sleep, Task, World, is_being_deleted, is_deletion
 
 
 def lacks_of_the_container(m: Model, moves: Sequence[Move]) -> Iterator[tuple[Key, str]]:
@@ -118,8 +117,7 @@ def _expired_work(m: Model, run: FaultFreeRun) -> Iterator[str]:
     written = [*_writes(run)]
     made = {each.key for each in written if each.old is None and not each.before.clock_jumps}
     for w, task, key, old, new in written if made - at_rest else ():
-        is_deleted = old and not is_being_deleted(old) and (new is None or is_being_deleted(new))
-        if is_deleted and w.clock_jumps and (key in w.applied or made.isdisjoint(at_rest)):
+        if is_deletion(old, new) and w.clock_jumps and (key in w.applied or made.isdisjoint(at_rest)):
             advice = f'without=["{task.timer}"], or ' * bool(task.timer) + "an object that does not expire"
             yield stop(f"{m.title(key)} expires before the operator rests, so its work is never compared", advice)
 

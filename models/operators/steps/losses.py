@@ -6,10 +6,10 @@ from collections.abc import Callable
 
 from clusterproof.models.operators.api_server import Stored
 from clusterproof.models.operators.model import Model
-from clusterproof.models.operators.steps.environment import garbage_is_collected, is_being_deleted
+from clusterproof.models.operators.steps.environment import garbage_is_collected
 from clusterproof.models.operators.steps.move import Move
 from clusterproof.models.operators.steps.requests import changes
-from clusterproof.models.operators.world import Call, Loss, Run, World
+from clusterproof.models.operators.world import Call, Loss, Run, World, is_being_deleted, is_deletion
 
 DATA_RESOURCES = ("persistentvolumeclaims", "secrets")
 
@@ -20,13 +20,14 @@ def with_losses(m: Model, before: World, w: World, run: Run, asked: Call) -> Wor
     for key, old, new in changes(before.objects, w.objects):
         if old is None and new and key[0] in DATA_RESOURCES and "ownerReferences" not in new.text and run.owner:
             w = w._replace(implicit_owners=tuple(sorted({**dict(w.implicit_owners), key: run.owner}.items())))
-        if old is None or is_being_deleted(old) or _is_garbage(m, before, old):
+        if old is None or is_being_deleted(old):
             continue
         is_data = key[0] in DATA_RESOURCES and _has_living_owner(m, before, old)
-        if new is None or is_being_deleted(new):
-            losses.append(Loss(key, is_data, is_repeated=key in w.deleted))
+        if is_deletion(old, new):
+            if not _is_garbage(m, before, old):
+                losses.append(Loss(key, is_data, is_repeated=key in w.deleted))
         # At a deadline, it is a rotation.
-        elif is_data and asked.used_random and not w.clock_jumps and _is_regenerated(m, old, new, run):
+        elif new and is_data and asked.used_random and not w.clock_jumps and _is_regenerated(m, old, new, run):
             losses.append(Loss(key, is_data, overwritten=True))
     present = {each.key for each in w.objects} if w.implicit_owners else ()
     return w._replace(
@@ -42,8 +43,7 @@ def collecting_moves(m: Model, w: World, is_wanted: Callable[[str], bool] = bool
 
     def recorded(move: Move) -> Move:
         changed = changes(w.objects, move.world.objects) if names else ()
-        deleted = (old for _, old, new in changed if old and (new is None or is_being_deleted(new)))
-        gone = [each for each in deleted if not is_being_deleted(each) and names & _owners(each, "name")]
+        gone = [old for _, old, new in changed if old and is_deletion(old, new) and names & _owners(old, "name")]
         losses = tuple(Loss(each.key) for each in gone if each.resource in DATA_RESOURCES)
         return move._replace(world=move.world._replace(losses=losses, deleted=w.deleted.union(e.key for e in gone)))
 

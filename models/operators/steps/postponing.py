@@ -24,7 +24,7 @@ from clusterproof.models.operators.steps.configuration import runs_containers, u
 from clusterproof.models.operators.steps.move import Move
 from clusterproof.models.operators.steps.reconciling import begin, next_call
 from clusterproof.models.operators.steps.requests import changes, name_in, read, request_title
-from clusterproof.models.operators.world import CannotFollowError, Sleep, World
+from clusterproof.models.operators.world import CannotFollowError, Sleep, World, is_being_deleted
 
 _FINALIZERS_OF_OWNERS = (f'"{FOREGROUND_FINALIZER}"', f'"{ORPHAN_FINALIZER}"')
 _SERVICES = "services"  # all of them draw on one pool of addresses and ports
@@ -65,7 +65,7 @@ class Postponing:
         m = self.model
         if m.has_invariants:  # these see every state
             return True
-        if m.cleanups(w.objects) and any(map(environment.is_being_deleted, w.objects)):
+        if m.cleanups(w.objects) and any(map(is_being_deleted, w.objects)):
             cascade = None if _may_write_next(m, w) else self._cascade(World(w.objects, w.outside))
             if cascade is None or self._is_noticed(w, cascade):
                 return True  # a namespace or an owner may wait for several steps together
