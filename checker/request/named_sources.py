@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from collections.abc import Callable, Iterator, Mapping
+from collections.abc import Callable, Collection, Iterator, Mapping
 from pathlib import Path
 from typing import TYPE_CHECKING, Self
 
@@ -47,15 +47,15 @@ class NamedSources:
     """These two allow nothing. They say what the user has to allow again."""
 
     @classmethod
-    def of(cls, rendered: Mapping[str, Deployed], settings: Settings) -> Self:
-        """The record for what was rendered with some settings."""
+    def of(cls, rendered: Mapping[str, Deployed], settings: Settings, plain: Collection[str]) -> Self:
+        """The record for what was rendered with some settings. plain: the folders that were read without programs."""
         from clusterproof.checker.repository.units import COMMAND
 
         declared = {name: each.declaration for name, each in rendered.items() if each.declaration}
         has_environment = any(each.has_requested_environment or each.environment for each in rendered.values())
         has_commands = any(source.kind == COMMAND for each in declared.values() for source in each.sources)
         return cls(
-            folders=tuple(name for name in rendered if name not in declared),
+            folders=tuple(name for name in rendered if name not in (*declared, *plain)),
             check_files=tuple(name for name, each in declared.items() if not each.is_argument),
             charts=tuple(
                 NamedChart(name=name, path=e.text, values=tuple(e.values), release=e.release, namespace=e.namespace)
