@@ -17,7 +17,11 @@ class Covered:
     names: Sequence[str] = ()
     """The default first; empty unless there are several."""
     are_guessed: bool = False
-    """Then only findings fail a further one. Nobody has said that it is deployed, so what it lacks is only named."""
+
+    def request_for(self, asked: Request, name: str) -> Request:
+        """The request for one of them."""
+        is_further_guess = self.are_guessed and name != self.names[0]
+        return attrs.evolve(in_environment(asked, name), is_further_guess=is_further_guess)
 
 
 def covered_environments(asked: Request, expanded: Request) -> Covered:
