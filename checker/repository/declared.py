@@ -59,6 +59,7 @@ def read_declared(declaration: Declaration, settings: Settings) -> Deployed:
         tree.follow()
         for each in reader.unlisted():
             tree.add(each)
+        tree.keep_one_destination()
         failed = (each for each in roots if each in tree.parents and (each.unit.kind == FILES or not each.resources))
         return deployed_of(
             tree,

@@ -47,11 +47,17 @@ def rank(name: str) -> int:
 
 def named(wanted: str, names: list[str]) -> str:
     """The best match: the name itself, then a cluster below or a folder above it, then another spelling."""
-    near = (each for each in names if f"{each}/".startswith(f"{wanted}/") or wanted.startswith(f"{each}/"))
+    if wanted not in names:
+        wanted = wanted.partition("@")[0]  # the destination follows it
+    near = (each for each in names if _is_within(each, wanted) or _is_within(wanted, each))
     alike = (each for each in names if stage_of(wanted) and stage_of(each) == stage_of(wanted))
     is_bare = wanted.lower() in _STAGES
     spelt = (each for each in alike if is_bare or each.lower() in _STAGES)
     return wanted if wanted in names else next(near, "") or next(spelt, "")
+
+
+def _is_within(inner: str, outer: str) -> bool:
+    return inner == outer or inner.startswith((f"{outer}/", f"{outer}@"))
 
 
 @frozen
@@ -77,6 +83,8 @@ class Environments:
     names: list[str] = field(init=False, factory=list)
     chosen: str = field(init=False, default="")
     """The environment that is read; empty if there is no choice."""
+    default: str = field(init=False, default="")
+    """The environment that is read unless the user asks for another."""
     has_requested_environment: bool = field(init=False, default=False)
     """Whether the environment that the user asked for exists."""
     _chosen_by_place: dict[Path, str] = field(init=False, factory=dict)
@@ -97,7 +105,8 @@ class Environments:
         possible = [name for name in self.names if name in (clusters or needed)]
         self.names = [name for name in self.names if name in clusters] or self.names
         asked = named(wanted, [*possible, *self.names]) or named(wanted, [each.name for each in options])
-        self.chosen, self.has_requested_environment = asked or next(iter(possible), ""), bool(asked)
+        self.default = next(iter(possible), "")
+        self.chosen, self.has_requested_environment = asked or self.default, bool(asked)
         rivals = {name for names in places.values() if self.chosen in names for name in names}
         spellings = {each for each in self.names if each in _STAGES and _STAGES[each] == _STAGES.get(self.chosen)}
         self.names = [each for each in self.names if each in rivals or each not in spellings]
@@ -132,6 +141,11 @@ class Environments:
         option = self._alternative_of(path)
         in_another = option is not None and self._chosen_by_place.get(option.place, option.name) != option.name
         return in_another or any(map(path.is_relative_to, self._excluded))
+
+    def includes(self, path: Path) -> bool:
+        """Whether a folder or a values file is named after the chosen environment."""
+        name = self.name_of(path) or (stage_of(" ".join(path.parts[-2:])) if self.folder in path.parents else "")
+        return bool(name and named(self.chosen, [name]))
 
     def excludes_values(self, file: str) -> bool:
         """Whether a values file is named after another stage."""

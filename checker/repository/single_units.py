@@ -37,4 +37,5 @@ def read_deployers(file: Path, settings: Settings) -> Deployed:
 def _alone(tree: UnitTree, unit: Rendered) -> Deployed:
     tree.add(unit)
     tree.follow()
+    tree.keep_one_destination()
     return deployed_of(tree, has_requested_environment=False)

@@ -26,22 +26,45 @@ class Covered:
 
 def covered_environments(asked: Request, expanded: Request) -> Covered:
     """The declared or guessed environments. asked: the request before its files were read."""
-    if _is_about_one_cluster(asked):
+    if asked.rendering is None or _is_about_one_cluster(asked):
         return Covered()
-    if declared := next((each.environments for each in expanded.declarations if each.environments[1:]), ()):
-        return Covered(declared)
-    for each in expanded.rendered.values():
-        if each.environment and each.environments[1:]:
-            return Covered([*dict.fromkeys((each.environment, *each.environments))], are_guessed=True)
-    return Covered()
+    names = environments_of(expanded)
+    if wanted := asked.rendering.environment:
+        names = [] if wanted in names else destinations_of(expanded)
+    is_guess = not expanded.declarations and any(each.guessed_in for each in expanded.rendered.values())
+    return Covered(names, are_guessed=is_guess) if names[1:] else Covered()
 
 
 def _is_about_one_cluster(asked: Request) -> bool:
-    """Whether the user has named an environment, or has given values, nodes or a second input, such as a dump."""
-    if asked.rendering is None or asked.rendering.environment or asked.rendering.values:
-        return True
+    """Whether the user has given values, nodes or a second input, such as a dump."""
+    has_values = asked.rendering and asked.rendering.values
     names_nodes = any(each.place == DRAIN for each in asked.actions) or (asked.drill and asked.drill.node)
-    return bool(asked.nodes or asked.cluster or names_nodes) or len(asked.manifests) + bool(asked.target) > 1
+    return bool(has_values or asked.nodes or asked.cluster or names_nodes) or len(asked.manifests) + bool(asked.target) > 1
+
+
+def environment_of(expanded: Request) -> str:
+    """The name of the environment that was read, with its destination if it has several; empty without a choice."""
+    return next(iter(destinations_of(expanded)), _stage_of(expanded))
+
+
+def environments_of(expanded: Request) -> list[str]:
+    """The names of all environments, the one that was read first. Only its own destinations are known."""
+    declared = [name for each in expanded.declarations for name in each.environments]
+    names = declared or [name for each in expanded.rendered.values() for name in each.environments]
+    own = destinations_of(expanded) or [_stage_of(expanded)]
+    return [*dict.fromkeys(filter(None, (*own, *(each for each in names if each != _stage_of(expanded)))))]
+
+
+def destinations_of(expanded: Request) -> list[str]:
+    """A name such as `prod@eu` for each destination of the environment, the one that was read first."""
+    names = (name for each in expanded.rendered.values() for name in (each.destination, *each.destinations) if name)
+    stage = _stage_of(expanded)
+    return [f"{stage}@{each}" if stage else each for each in dict.fromkeys(names)]
+
+
+def _stage_of(expanded: Request) -> str:
+    names = (each.environment for each in (*expanded.declarations, *expanded.rendered.values()))
+    return next(filter(None, names), "")
 
 
 def in_environment(asked: Request, name: str) -> Request:

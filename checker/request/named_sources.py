@@ -52,7 +52,7 @@ class NamedSources:
         from clusterproof.checker.repository.units import COMMAND
 
         declared = {name: each.declaration for name, each in rendered.items() if each.declaration}
-        has_environment = any(each.has_requested_environment or each.environment for each in rendered.values())
+        has_environment = any(e.has_requested_environment or e.environment or e.destination for e in rendered.values())
         has_commands = any(source.kind == COMMAND for each in declared.values() for source in each.sources)
         return cls(
             folders=tuple(name for name in rendered if name not in (*declared, *plain)),

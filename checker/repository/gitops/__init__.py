@@ -1,5 +1,5 @@
 """Follows the objects of Flux and Argo CD to what they deploy.
 
-`understood.py` lists the fields that are applied. All destinations count as one cluster, and the settings in
-`argocd-cm` are not read. Hooks that no installation or sync runs, such as tests and `pre-delete`, are left out.
+`understood.py` lists the fields that are applied. The settings in `argocd-cm` are not read. Hooks that no
+installation or sync runs, such as tests and `pre-delete`, are left out.
 """

@@ -62,14 +62,14 @@ _SPECS: Mapping[str, Understood] = {
     ),
     "Kustomization": _fields(
         """buildMetadata commonMetadata components decryption deletionPolicy dependsOn force healthCheckExprs
-        healthChecks ignore ignoreMissingComponents images interval namePrefix nameSuffix patches path prune
-        retryInterval serviceAccountName sourceRef suspend targetNamespace timeout validation wait""",
+        healthChecks ignore ignoreMissingComponents images interval kubeConfig namePrefix nameSuffix patches path
+        prune retryInterval serviceAccountName sourceRef suspend targetNamespace timeout validation wait""",
         postBuild=_fields("substitute substituteStrategy", substituteFrom=_fields("kind name optional")),
     ),
     "HelmRelease": _fields(
-        """chartRef commonMetadata dependsOn driftDetection healthCheckExprs interval maxHistory persistentClient
-        postRenderStrategy releaseName serviceAccountName storageNamespace suspend targetNamespace test timeout
-        uninstall values waitStrategy""",
+        """chartRef commonMetadata dependsOn driftDetection healthCheckExprs interval kubeConfig maxHistory
+        persistentClient postRenderStrategy releaseName serviceAccountName storageNamespace suspend targetNamespace test
+        timeout uninstall values waitStrategy""",
         chart=_fields("metadata", spec=_fields(_CHART)),
         install=_fields(f"{_RELEASE} createNamespace disableHooks replace skipCRDs"),
         postRenderers=_fields(kustomize=_fields("images patches patchesJson6902 patchesStrategicMerge")),
