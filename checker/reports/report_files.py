@@ -22,6 +22,7 @@ from clusterproof.wording import counted
 
 if TYPE_CHECKING:
     from clusterproof.checker.render.html.document import Document
+    from clusterproof.checker.reports.conclusion.source_rows import SourceRow
 
 
 @frozen(kw_only=True)
@@ -38,6 +39,10 @@ class Report:
     """An answer for each property and object, or for each event and Service."""
     headline: str = ""
     """The first line of a check of a cluster."""
+    conditions: str = ""
+    """The end of that line's first sentence, which names the events."""
+    rows: Sequence[SourceRow] = ()
+    """Its sources, also if there is only one."""
     text: str = ""
     """The report for the terminal."""
     data: Callable[[], Mapping[str, Any]] = dict

@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 from collections.abc import Sequence
+from pathlib import Path
 
 import attrs
 
@@ -16,7 +17,13 @@ class Covered:
 
     names: Sequence[str] = ()
     """The default first; empty unless there are several."""
-    are_guessed: bool = False
+    guessed_in: Path | None = None
+    """The folder as the user typed it, if they are guessed."""
+
+    @property
+    def are_guessed(self) -> bool:
+        """Whether no check file declares them."""
+        return self.guessed_in is not None
 
     def request_for(self, asked: Request, name: str) -> Request:
         """The request for one of them."""
@@ -31,8 +38,8 @@ def covered_environments(asked: Request, expanded: Request) -> Covered:
     names = environments_of(expanded)
     if wanted := asked.rendering.environment:
         names = [] if wanted in names else destinations_of(expanded)
-    is_guess = not expanded.declarations and any(each.guessed_in for each in expanded.rendered.values())
-    return Covered(names, are_guessed=is_guess) if names[1:] else Covered()
+    guessed = (each.guessed_in for each in expanded.rendered.values() if each.guessed_in and not expanded.declarations)
+    return Covered(names, next(guessed, None)) if names[1:] else Covered()
 
 
 def _is_about_one_cluster(asked: Request) -> bool:
@@ -64,7 +71,11 @@ def destinations_of(expanded: Request) -> list[str]:
 
 def _stage_of(expanded: Request) -> str:
     names = (each.environment for each in (*expanded.declarations, *expanded.rendered.values()))
-    return next(filter(None, names), "")
+    others = [name for each in expanded.rendered.values() for name in each.environments]
+    has_values = expanded.rendering and expanded.rendering.values
+    # A chart may have values for further stages only. Its own values are then an environment, too.
+    unnamed = next(each for each in ("default", "unnamed", "") if each not in others)
+    return next(filter(None, names), unnamed if others and not has_values else "")
 
 
 def in_environment(asked: Request, name: str) -> Request:

@@ -62,6 +62,11 @@ class NoWorkloadError(UsageError):
     """Whether something was left out that may have one."""
 
 
+def is_empty(error: BaseException | None) -> bool:
+    """Whether an error only says that there is no workload. Such an environment fails no run beside others."""
+    return isinstance(error, NoWorkloadError) and not error.has_unread_parts
+
+
 def unknown(kind: str, word: str, known: Iterable[str], place: str = "", *, listed_by: str = "") -> UsageError:
     """The error for an unknown name, with the most similar known one.
 

@@ -9,6 +9,7 @@ from clusterproof.checker.reports.conclusion.headline import first_line, last_li
 from clusterproof.checker.reports.conclusion.reason import Reason
 from clusterproof.checker.reports.conclusion.report_data import ReportData
 from clusterproof.checker.reports.conclusion.room_answer import room_answer
+from clusterproof.checker.reports.conclusion.source_rows import SourceRow, source_rows
 from clusterproof.checker.reports.diagnostics.diagnostic import Diagnostic
 from clusterproof.checker.reports.terminal.event_table import fits_a_screen, meaning
 from clusterproof.checker.reports.terminal.first_screen import scope_rows, unbroken_properties
@@ -31,6 +32,8 @@ class ConclusionText:
     """The verdict, and what it rests on. Objects have their short names."""
 
     headline: str
+    rows: tuple[SourceRow, ...]
+    """One for each source, if there are several."""
     sentences: tuple[str, ...]
     """They complete the headline."""
     passages: Passages
@@ -44,7 +47,9 @@ def conclusion_text(outcome: ReportData, diagnostics: Sequence[Diagnostic]) -> C
     sentences = (
         answer_sentences(outcome, has_table=fits_a_screen(outcome)) if is_cluster else unbroken_properties(outcome)
     )
+    rows = source_rows(outcome, diagnostics)
     return ConclusionText(
+        rows=tuple(rows) if rows[1:] else (),
         headline=first_line(outcome, diagnostics) if is_cluster else _headline(outcome),
         sentences=tuple(map(names.sentence, filter(None, sentences))),
         passages=as_passages(passages(outcome) if is_cluster else scope_rows(outcome), names),

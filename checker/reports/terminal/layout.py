@@ -28,6 +28,7 @@ _COLOURS = {
     "PASSED": "1;32",
     "FAILED": "1;31",
     "NO ANSWER": "1;33",
+    "NOT READ": "33",
     "not checked": "2",
     "dim": "2",
     "bold": "1",

@@ -1,0 +1,39 @@
+"""The rows of the sources as lines for a terminal."""
+
+from __future__ import annotations
+
+from collections.abc import Iterable, Iterator
+
+from clusterproof.checker.render.escape import printable
+from clusterproof.checker.reports.conclusion.source_rows import WORDS, SourceRow
+from clusterproof.checker.reports.terminal.layout import Terminal
+from clusterproof.groups import grouped
+from clusterproof.wording import counted
+
+MAX_ROWS = 6
+"""The limit for each word, so that the errors stay on the first screen."""
+MAX_NAME_WIDTH = 44
+"""A longer name moves the text of its own row only."""
+
+
+def first_rows(rows: Iterable[SourceRow], *, is_whole: bool = False) -> Iterator[SourceRow]:
+    """The rows, the failing ones first. Unless all are wanted, the last one of a word may count the others."""
+    by_word = grouped((each.word, each) for each in rows)
+    for word in sorted(by_word, key=WORDS.index):
+        own = by_word[word]
+        if is_whole or len(own) <= MAX_ROWS:
+            yield from own
+        else:
+            yield from own[: MAX_ROWS - 1]
+            yield SourceRow(word=word, name=f"{counted(len(own) - MAX_ROWS + 1, 'more source')} (-v)", text="")
+
+
+def source_table(rows: Iterable[SourceRow], terminal: Terminal, *, is_whole: bool) -> Iterator[str]:
+    """The lines, with the word, the name and the text of each row in columns."""
+    shown = [*first_rows(rows, is_whole=is_whole)]
+    word_width = max((len(each.word) for each in shown), default=0)
+    name_width = max((len(each.name) for each in shown if len(each.name) <= MAX_NAME_WIDTH), default=0)
+    for each in shown:
+        heading = f"  {each.word:<{word_width}}  {printable(each.name):<{name_width}}  "
+        first, *rest = terminal.row(heading, printable(each.text), len(heading))
+        yield from (first.replace(each.word, terminal.paint(each.word, each.word), 1), *rest)
