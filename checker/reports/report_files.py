@@ -43,6 +43,8 @@ class Report:
     """The end of that line's first sentence, which names the events."""
     rows: Sequence[SourceRow] = ()
     """Its sources, also if there is only one."""
+    skipped: Mapping[str, str] = Factory(dict)
+    """The sources that a guess has left out, each with the reason."""
     text: str = ""
     """The report for the terminal."""
     data: Callable[[], Mapping[str, Any]] = dict

@@ -2,13 +2,14 @@
 
 from __future__ import annotations
 
-from collections.abc import Sequence
+from collections.abc import Callable, Hashable, Sequence
 from pathlib import Path
 
 import attrs
 
 from clusterproof.checker.request.request import DRAIN, Request
 from clusterproof.data_classes import frozen
+from clusterproof.groups import grouped
 
 
 @frozen
@@ -31,22 +32,49 @@ class Covered:
         return attrs.evolve(in_environment(asked, name), is_further_guess=is_further_guess)
 
 
-def covered_environments(asked: Request, expanded: Request) -> Covered:
-    """The declared or guessed environments. asked: the request before its files were read."""
+def covered_environments(asked: Request, expanded: Request, expand: Callable[[Request], Request]) -> Covered:
+    """The declared or guessed environments, with one for each destination.
+
+    asked: the request before its files were read. expand: reads them, as it has for `expanded`.
+    """
     if asked.rendering is None or _is_about_one_cluster(asked):
         return Covered()
     names = environments_of(expanded)
+    guessed = (each.guessed_in for each in expanded.rendered.values() if each.guessed_in and not expanded.declarations)
+    guessed_in = next(guessed, None)
     if wanted := asked.rendering.environment:
         names = [] if wanted in names else destinations_of(expanded)
-    guessed = (each.guessed_in for each in expanded.rendered.values() if each.guessed_in and not expanded.declarations)
-    return Covered(names, next(guessed, None)) if names[1:] else Covered()
+    elif any(each.may_have_destinations for each in expanded.rendered.values()):
+        contents = _contents(expanded)
+        for name in [each for each in names if each not in contents]:
+            try:
+                contents |= _contents(expand(in_environment(asked, name))) or {name: name}
+            except Exception:  # noqa: BLE001 (the check of that environment reads it again, and reports the error)
+                contents[name] = name
+        # A guess may find several names for what one cluster gets, such as prod and prod-eu.
+        alike = grouped((content if guessed_in else name, name) for name, content in contents.items())
+        names = [first for first, *_ in alike.values()]
+    return Covered(names, guessed_in) if names[1:] else Covered()
+
+
+def _contents(expanded: Request) -> dict[str, Hashable]:
+    """What identifies each destination of an environment, by the name of its check."""
+    found = {
+        name: (name, checksum) for each in expanded.rendered.values() for name, checksum in each.destinations.items()
+    }
+    if names := destinations_of(expanded):
+        return {name: found[name.rpartition("@")[2]] for name in names}
+    name = environment_of(expanded)
+    return {name: next(iter(found.values()), name)} if name else {}
 
 
 def _is_about_one_cluster(asked: Request) -> bool:
     """Whether the user has given values, nodes or a second input, such as a dump."""
     has_values = asked.rendering and asked.rendering.values
     names_nodes = any(each.place == DRAIN for each in asked.actions) or (asked.drill and asked.drill.node)
-    return bool(has_values or asked.nodes or asked.cluster or names_nodes) or len(asked.manifests) + bool(asked.target) > 1
+    return (
+        bool(has_values or asked.nodes or asked.cluster or names_nodes) or len(asked.manifests) + bool(asked.target) > 1
+    )
 
 
 def environment_of(expanded: Request) -> str:
@@ -64,7 +92,12 @@ def environments_of(expanded: Request) -> list[str]:
 
 def destinations_of(expanded: Request) -> list[str]:
     """A name such as `prod@eu` for each destination of the environment, the one that was read first."""
-    names = (name for each in expanded.rendered.values() for name in (each.destination, *each.destinations) if name)
+    names = (
+        name
+        for each in expanded.rendered.values()
+        if each.destination
+        for name in (each.destination, *each.destinations)
+    )
     stage = _stage_of(expanded)
     return [f"{stage}@{each}" if stage else each for each in dict.fromkeys(names)]
 

@@ -13,7 +13,7 @@ from clusterproof.checker.reports.conclusion.answers import is_expected
 from clusterproof.checker.reports.conclusion.report_data import ReportData
 from clusterproof.checker.reports.diagnostics.diagnostic import Diagnostic, Level
 from clusterproof.checker.reports.diagnostics.news import NO_ANSWER, NOT_READ
-from clusterproof.checker.request.omissions import summary
+from clusterproof.checker.request.omissions import summary, unread_count
 from clusterproof.checker.results.cell import MAY_WAIT, NONE_FOUND, SIMULATED
 from clusterproof.data_classes import frozen
 from clusterproof.groups import grouped
@@ -72,16 +72,6 @@ def source_rows(outcome: ReportData, diagnostics: Sequence[Diagnostic]) -> list[
         return rows
     word, why = outcome.conclusion.word, outcome.conclusion.reason.words  # that may be due to any source
     return [evolve(e, word=word, text=f"{e.text}; {why}") if e.word == PASSED else e for e in rows]
-
-
-def skipped_rows(outcome: ReportData) -> Iterator[SourceRow]:
-    """A row for each source that a guess has left out, although it is no test and names no other environment."""
-    from clusterproof.checker.repository.units import Skipped  # loads the model
-
-    for folder in outcome.subject.inputs.folders if outcome.subject.inputs else ():
-        for unit, why in folder.skipped.items():
-            if why in (Skipped.VARIANT, Skipped.UNUSED, Skipped.MOUNTED, Skipped.PUBLISHED):
-                yield SourceRow(word=SKIPPED, name=unit.name, text=why.value, is_shared=True)
 
 
 def _has_cells(source: CheckedSource, outcome: ReportData) -> bool:
@@ -143,7 +133,11 @@ def _passed_words(source: CheckedSource, outcome: ReportData) -> Iterator[str]:
 
 def _unread_words(omitted: Sequence[Omission], source: str) -> str:
     """What is missing and why, with the names of the parts that a download would not bring."""
-    if len(omitted) == 1 and omitted[0].missing_values and omitted[0].name == source:
-        return f"needs {omitted[0].needed_values}"
+    first = omitted[0]
+    if not omitted[1:] and first.missing_values:
+        return f"needs {first.needed_values}" if first.name == source else f"{first.name} needs {first.needed_values}"
+    if _need_fetch(omitted):
+        return f"{counted(len(omitted), 'part')} {'need' if omitted[1:] else 'needs'} --fetch"
     names = dict.fromkeys(each.name for each in omitted if each.name not in ("", source) and not each.needs_fetch)
-    return f"{summary(omitted)}: {listed(names, MAX_NAMES)}" if names else summary(omitted)
+    what = summary(omitted) if len({each.reason for each in omitted}) == 1 else unread_count(omitted)
+    return f"{what}: {listed(names, MAX_NAMES)}" if names else what
