@@ -33,12 +33,17 @@ def render_warnings(omitted: Iterable[Omission]) -> Iterator[Diagnostic]:
 def source_diagnostic(code: str, what: str, omission: Omission) -> Diagnostic:
     """The error that says what has happened to a source, with the reason that its tool gives."""
     reason = omission.advice if omission.is_remote else omission.detail
+    rows = {
+        "needs": omission.needed_values,
+        "reason": reason.removeprefix(f"{omission.source}: "),
+        "next": omission.remedy,
+    }
     return Diagnostic(
         level=Level.ERROR,
         code=code,
         title=f"{omission.kind} {omission.name} {what}",
         place=str(omission.source or ""),
-        details=(("reason", reason.removeprefix(f"{omission.source}: ")),),
+        details=tuple((label, text) for label, text in rows.items() if text),
         keys=omission_keys(NOT_READ, [omission]),
     )
 

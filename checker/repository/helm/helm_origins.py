@@ -69,12 +69,12 @@ class Templates:
 
     def file_of(self, template: str) -> str:
         """The user's file for a template as Helm names it."""
-        file = self._find(template)[1]
+        file = self.find(template)[1]
         return self.workspace.shown(file) if file and not self.workspace.is_downloaded(file) else self.declared.file
 
     def placed(self, node: Node, template: str) -> Resource:
         """An object that Helm printed, with the lines of its template."""
-        aliases, file = self._find(template)
+        aliases, file = self.find(template)
         outline, *alike = self._outlines_for(file, Resource(node, "").kind) if file else [_Outline()]
         setters = {
             path: evolve(self._place(aliases, key), is_copied=_is_copy(self.value(aliases, key), node, path))
@@ -92,7 +92,19 @@ class Templates:
             (found for each, path in self._layers(aliases, key) if (found := each.value(*path)) is not None), None
         )
 
-    def _find(self, template: str) -> tuple[Aliases, Path | None]:
+    def lacks(self, aliases: Aliases, key: FieldPath) -> bool:
+        """Whether a chart sees no value for a key, or an empty one."""
+        name = re.escape(".".join(self.full_key(aliases, key)))
+        if assigned := [found[1] for each in self.options if (found := re.match(rf"--set[-\w]*={name}=(.*)", each))]:
+            return assigned[-1] in ("", "null")
+        return self.value(aliases, key) in (None, "", [], {})
+
+    @staticmethod
+    def full_key(aliases: Aliases, key: FieldPath) -> FieldPath:
+        """The path that a chart's key has in the values of the release."""
+        return key if key[0] == "global" else (*aliases, *key)
+
+    def find(self, template: str) -> tuple[Aliases, Path | None]:
         """The chart and the file of a name such as shop/charts/db/templates/service.yaml; no file if it is packed."""
         aliases, parts = Aliases(), template.split("/")[1:]
         while parts[:1] == ["charts"] and len(parts) > 2:
@@ -112,8 +124,7 @@ class Templates:
 
     def _layers(self, aliases: Aliases, key: FieldPath) -> Iterator[tuple[Resource, FieldPath]]:
         """All values in falling precedence, each with the path that a chart's key has there."""
-        inside = () if key[0] == "global" else aliases
-        yield from ((each, (*inside, *key)) for each in reversed(self.values) if each.keys())
+        yield from ((each, self.full_key(aliases, key)) for each in reversed(self.values) if each.keys())
         for depth in range(len(aliases) + 1):
             chart = aliases[:depth]
             if chart not in self._defaults and chart in self.folders:
@@ -121,7 +132,7 @@ class Templates:
                 counts = file.is_file() and (self.has_defaults or chart != ())
                 self._defaults[chart] = self.workspace.document(file) if counts else Resource.empty("")
             if chart in self._defaults:
-                yield self._defaults[chart], (*inside[depth:], *key)
+                yield self._defaults[chart], self.full_key(aliases[depth:], key)
 
     def _place(self, aliases: Aliases, key: FieldPath) -> Source:
         """The line at which to change a key. The user's values are preferred, because others may share the chart."""

@@ -17,7 +17,7 @@ from clusterproof.models.kubernetes.api.setters import FieldPath
 
 _COMMENT = re.compile(r"{{-?\s*/\*.*?(?:\*/|\Z)", re.DOTALL)
 _STRING = r'"(?:[^"\\]|\\.)*+"|`[^`]*+`'
-_ACTION = re.compile(rf"{{{{-?((?>{_STRING}|.)*?)-?}}}}", re.DOTALL)
+ACTION = re.compile(rf"{{{{-?((?>{_STRING}|.)*?)-?}}}}", re.DOTALL)
 _WORD = re.compile(rf"{_STRING}|:=|[=|(),]|[^\s=|(),:]+")
 _VALUE = re.compile(r"\.Values((?:\.\w+)+)")
 _FALLBACK = re.compile(r"\bdefault\s+[.$][\w.]*")
@@ -56,7 +56,7 @@ def named_key(text: str) -> FieldPath:
 
 def printed_keys(text: str) -> dict[int, FieldPath]:
     """The key that each line prints, for the lines with one action. text: a template without comments."""
-    actions = [(found.start(), _WORD.findall(found[1])) for found in _ACTION.finditer(text)]
+    actions = [(found.start(), _WORD.findall(found[1])) for found in ACTION.finditer(text)]
     scopes, number, position = _Scopes([words for _, words in actions]), 1, 0
     keys: dict[int, FieldPath] = {}
     for start, words in actions:

@@ -11,26 +11,21 @@ from clusterproof.checker.repository.helm.remote_charts import RemoteChart
 from clusterproof.checker.repository.sources import DeclaredSource
 from clusterproof.checker.repository.units import Rendered
 from clusterproof.checker.repository.workspace import Workspace
-from clusterproof.models.kubernetes.manifests.resources import Resource
 
 MAX_RELEASE_NAME = 53
 
 
 def render_chart(workspace: Workspace, source: DeclaredSource, into: Rendered) -> None:
-    """Add the objects of a chart. `--values` comes last. Raises NotRenderedError and ManifestError."""
+    """Add the objects of a chart. Raises NotRenderedError and ManifestError."""
     folder = workspace.folder / source.text
     files = [workspace.folder / each for each in source.values]
     typed = [Path(each).resolve() for each in workspace.settings.values]
-
-    def documents(paths: list[Path]) -> list[Resource]:
-        return [each for path in paths for each in values_in(workspace, path)]
-
     inline = [source.inline_values] if source.inline_values else []
     release = Release(
         chart=RemoteChart(source.repository, source.text, source.version) if source.repository else folder,
         name=source.release or (_valid(source.text) if source.repository else release_name(workspace, folder)),
         namespace=source.namespace or workspace.settings.namespace,
-        values=[*documents(files), *inline, *documents(typed)],
+        values=[*(each for file in files for each in values_in(workspace, file)), *inline],
         options=[f"--set={each}" for each in source.assignments],
         declared=source.place,
         is_standalone=True,

@@ -9,6 +9,7 @@ from attrs import field
 from clusterproof.data_classes import frozen
 from clusterproof.models.kubernetes.api.metadata import Source
 from clusterproof.models.kubernetes.api.refs import Ref
+from clusterproof.wording import listed
 
 
 class Reason(Enum):
@@ -73,6 +74,10 @@ class Omission:
     """Whether the detail is a whole message that begins with this place."""
     lacks_source: bool = False
     """Whether it is an object of Flux whose source is in no file."""
+    missing_values: tuple[str, ...] = ()
+    """The keys that a chart requires and does not get, such as `db.host`, as far as Helm's error tells."""
+    remedy: str = field(default="", eq=False)
+    """How to give a chart the values that it lacks, as the end of a sentence."""
     conflicts_with: str = field(default="", eq=False)
     """The full name of another object without which it would have been read."""
     destinations: frozenset[str] = field(default=frozenset(), eq=False)
@@ -109,8 +114,18 @@ class Omission:
         return self.reason is Reason.FAILED and self.kind != "link"
 
     @property
+    def needed_values(self) -> str:
+        """The missing values in words, such as `the value db.host`; empty if their names are unknown."""
+        noun = "values" if self.missing_values[1:] else "value"
+        return f"the {noun} {listed(self.missing_values)}" if self.missing_values else ""
+
+    @property
     def advice(self) -> str:
         """The detail, with what the user can do about it."""
+        if self.missing_values:
+            return f"needs {self.needed_values}; {self.remedy} ({self.detail})"
+        if self.remedy:
+            return f"{self.detail}; {self.remedy}"
         return _ADVICE.get(self.reason, "{}").format(self.detail or self.reason.value)
 
 
@@ -121,7 +136,6 @@ _ADVICE = {
     Reason.NO_CONSENT: "was not run; if you trust this repository, add --run-commands",
     Reason.UNLISTED: "is below a folder of plain files; add it to `sources`, or to `exclude`",
     Reason.DOWNLOAD: "the download failed: {}",
-    Reason.VALUES: "{}; give its values with --values FILE",
     Reason.PLUGIN: "needs {}, which is not run; render it yourself, and pipe the result into -f -",
     Reason.FIELD: "has {}, which is not applied, so other objects may be deployed; drill the cluster with --live",
     Reason.TOOL: "needs {}, which is not run; name a command that renders it in clusterproof.yaml, or use --live",

@@ -81,7 +81,7 @@ def test_a_chart_that_needs_values():
     needs = {**chart("."), "templates/check.yaml": '# {{ required "set a password" .Values.password }}'}
     [missing] = read(needs).omitted
 
-    assert "set a password; give its values with --values FILE" in missing.advice
+    assert missing.advice.startswith("needs the value password; ") and "set a password" in missing.advice
 
 
 @pytest.mark.slow
