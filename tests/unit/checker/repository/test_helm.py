@@ -81,7 +81,8 @@ def test_a_chart_that_needs_values():
     needs = {**chart("."), "templates/check.yaml": '# {{ required "set a password" .Values.password }}'}
     [missing] = read(needs).omitted
 
-    assert missing.advice.startswith("needs the value password; ") and "set a password" in missing.advice
+    assert missing.advice.startswith("needs the value password; ")
+    assert "set a password" in missing.advice
 
 
 @pytest.mark.slow
