@@ -14,18 +14,19 @@ import attrs
 
 from clusterproof.checker.answering.resolving import expanded
 from clusterproof.checker.cli.drain_option import drain_report, refuse_conflicts, save_dump
+from clusterproof.checker.cli.each_environment import Turn, each_environment
 from clusterproof.checker.cli.explain_option import explain_codes, is_explained
 from clusterproof.checker.cli.from_option import planned_comparison
 from clusterproof.checker.cli.input_options import input_fields
 from clusterproof.checker.cli.paths import has_input, one_target
 from clusterproof.checker.cli.ray_option import machines_at, ray_address_of
 from clusterproof.checker.cli.shared_options import cores_of
-from clusterproof.checker.interrupts import deferred_interrupts
+from clusterproof.checker.interrupts import deferred_interrupts, immediate_interrupts
 from clusterproof.checker.k8s.drill.change.environments import ReviewPlan
 from clusterproof.checker.k8s.drill.change.judging import since_baseline, with_weaknesses
 from clusterproof.checker.k8s.drill.change.report import baseline_summary, review_report
 from clusterproof.checker.k8s.drill.planning import drilled_names, planned_drill
-from clusterproof.checker.k8s.drill.report.coverage import gaps_of
+from clusterproof.checker.k8s.drill.report.coverage import gaps_of, read_text
 from clusterproof.checker.k8s.drill.report.drain_data import drain_json
 from clusterproof.checker.k8s.drill.report.drain_remarks import node_remarks
 from clusterproof.checker.k8s.drill.report.drain_text import drain_text
@@ -41,14 +42,17 @@ from clusterproof.checker.k8s.drill.traces import refuse_large, write_traces
 from clusterproof.checker.k8s.drill.written_fixes import deliver_fixes, refuse_to_lose_fixes
 from clusterproof.checker.render.escape import printable
 from clusterproof.checker.render.maps.mermaid import map_markdown
-from clusterproof.checker.reports.conclusion.baseline import Baseline, read_baseline
+from clusterproof.checker.reports.conclusion.baseline import read_baseline
+from clusterproof.checker.reports.conclusion.source_rows import SourceRow
 from clusterproof.checker.reports.diagnostics.comment import Summary
+from clusterproof.checker.reports.environments import Environments, of_further
 from clusterproof.checker.reports.files.destinations import check_destinations, deliver, destinations_of, inputs_of
 from clusterproof.checker.reports.report_files import Report
 from clusterproof.checker.reports.terminal.layout import Terminal
 from clusterproof.checker.reports.terminal.output import NOT_WRITTEN, is_written
 from clusterproof.checker.reports.terminal.progress import ProgressLine
 from clusterproof.checker.reports.terminal.workflow_log import is_github
+from clusterproof.checker.request.environments import Covered, covered_environments, environment_of, environments_of
 from clusterproof.checker.request.errors import UsageError
 from clusterproof.checker.request.merging import parse_settings
 from clusterproof.checker.request.omissions import unit_rows
@@ -60,6 +64,9 @@ if TYPE_CHECKING:
 
 MAX_COLUMN = 60
 MAX_SEED, MAX_PLACEMENTS = 999_999_999, 10_000
+
+type _Drilled = tuple[DrillPlan, DrillResult, str]
+"""The plan of an environment, its result, and the folder for its traces."""
 
 
 def run(options: argparse.Namespace) -> int:
@@ -75,30 +82,41 @@ def run(options: argparse.Namespace) -> int:
 def _run(options: argparse.Namespace) -> int:
     if options.drain:
         return _drain(options)
-    baseline = read_baseline(options.baseline) if options.baseline else None
     refuse_to_lose_fixes(options.write_fixes)
+    if options.earlier is None:
+        return _one_version(options)
     with closing(ProgressLine()) as progress:
-        if options.earlier is None:
-            request, plan = _planned(options, progress)
-            if plan is not None:
-                return _drill(request, plan, options, baseline, progress)
-        else:
-            with progress.stages():
-                request, planned = planned_comparison(options, _request, partial(_needs_plan, options))
-            if planned is not None:
-                return _compare(request, planned, options, progress)
-    return _list_units(request) if options.list_units else explain_codes(options.explain)
+        with progress.stages():
+            request, planned = planned_comparison(options, _request, partial(_needs_plan, options))
+        if planned is not None:
+            return _compare(request, planned, options, progress)
+    return _without_plan(request, options)
 
 
-def _planned(options: argparse.Namespace, progress: ProgressLine) -> tuple[Request, DrillPlan | None]:
-    with progress.stages():
-        request = expanded(_request(options))
+def _one_version(options: argparse.Namespace) -> int:
+    """Answer for each environment. --explain and --write-fixes are about the default one, which the report names."""
+    with closing(ProgressLine()) as progress, progress.stages():
+        asked = _request(options)
+        request = expanded(asked)
     require_input(request, options.target)
-    progress.close()  # saving prints a line
     check_destinations(options, request)
     save_dump(options, request)
-    with progress.stages():
-        return request, planned_drill(request) if _needs_plan(options, request) else None
+    if not _needs_plan(options, request):
+        return _without_plan(request, options)
+    whole, drilled = Turn(options=options, asked=asked, expanded=request), list[_Drilled]()
+    covered = Covered() if options.explain or options.write_fixes else covered_environments(asked, request)
+    answer = partial(_report_of_environment, drilled)
+    with deferred_interrupts():
+        report = _joined(each_environment(whole, covered, answer), options) if covered.names else answer(whole)
+        code = deliver(attrs.evolve(report, inputs=inputs_of(request)), options)
+        for plan, result, out in drilled if options.out else ():
+            if not is_written(partial(_save_traces, plan, result, Path(out))):
+                return code or NOT_WRITTEN
+        return _write_fixes(report.result, options, code)
+
+
+def _without_plan(request: Request, options: argparse.Namespace) -> int:
+    return _list_units(request) if options.list_units else explain_codes(options.explain)
 
 
 def _needs_plan(options: argparse.Namespace, request: Request) -> bool:
@@ -110,24 +128,45 @@ def _needs_plan(options: argparse.Namespace, request: Request) -> bool:
     return not drilled_names(request).isdisjoint(options.explain)
 
 
-@deferred_interrupts()
-def _drill(
-    request: Request, plan: DrillPlan, options: argparse.Namespace, baseline: Baseline | None, progress: ProgressLine
-) -> int:
-    """Answer for one version, and return the exit code."""
-    explained = _explained_rows(plan, options)
-    if options.out:
-        refuse_large(plan.cluster)
-    found = _drilled(plan, options, explained, progress)
+def _report_of_environment(drilled: list[_Drilled], turn: Turn) -> Report:
+    """Drill one environment, and add it to a list. Raises UsageError, and KeyboardInterrupt before it has a plan."""
+    options, request, name = turn.options, turn.expanded, environment_of(turn.expanded)
+    is_further = name in getattr(options, "environments", ())[1:]
+    baseline = read_baseline(options.baseline, name, is_further=is_further) if options.baseline else None
+    with closing(ProgressLine()) as progress:
+        with immediate_interrupts(), progress.stages():
+            if is_further:  # it has further inputs, and a folder of its own
+                check_destinations(options, request)
+            plan = planned_drill(request)
+        explained = _explained_rows(plan, options)
+        if options.out:
+            refuse_large(plan.cluster)
+        found = _drilled(plan, options, explained, progress)
     baseline = baseline and baseline.for_folders(found.coverage.folders)
     result = attrs.evolve(found if baseline is None else since_baseline(found, baseline), is_strict=options.strict)
     result = with_weaknesses(result, request.drill)
-    summary = None if baseline is None else baseline_summary(result, baseline, options.baseline)
+    drilled.append((plan, result, options.out))
+    left_out = () if turn.environment else environments_of(request)[1:]
+    summary = None if baseline is None else baseline_summary(result, baseline, options.baseline, left_out)
     report = _report(result, summary, options, explained, plan.facts.manifests.status.inventory.context)
-    code = deliver(attrs.evolve(report, inputs=inputs_of(request)), options)
-    if options.out and not is_written(partial(_save_traces, plan, result, Path(options.out))):
-        return code or NOT_WRITTEN
-    return _write_fixes(result, options, code)
+    return _as_one_of_several(report, name) if turn.environment else report
+
+
+def _joined(found: Environments, options: argparse.Namespace) -> Report:
+    """The one report on several environments. The differences from a baseline need the whole text of each."""
+    report = found.report(Terminal.of(sys.stdout), is_whole=bool(options.verbose or options.baseline))
+    (_, first), *further = found.reports.items()
+    items = [
+        attrs.evolve(item, text=f"{name}: {item.text}")
+        for name, each in found.shown.items()
+        for item in (each.summary.items if each.summary else ())
+    ]
+    return attrs.evolve(
+        report,
+        warnings=[*first.warnings, *(of_further(name, one) for name, each in further for one in each.warnings)],
+        summary=Summary(headline=report.headline, items=items) if options.baseline else None,
+        diagram=next(iter(found.shown.values())).diagram,
+    )
 
 
 @deferred_interrupts()
@@ -199,6 +238,16 @@ def _report(
         comment=partial(summary_of, result),
         warnings=[*map(note_answer, result.notes)],
         gaps=[*gaps_of(result)],
+    )
+
+
+def _as_one_of_several(report: Report, environment: str) -> Report:
+    """The report with what the joined one shows of it: a row, and the assumptions."""
+    result: DrillResult = report.result
+    screen = Screen(result)
+    row = SourceRow(word=result.conclusion.word, name=environment, text=f"{read_text(result)}. {screen.outcome}")
+    return attrs.evolve(
+        report, rows=[row], comment=lambda: attrs.evolve(summary_of(result), passages=[*screen.passages()])
     )
 
 

@@ -100,6 +100,11 @@ class DrillResult:
         return [each for each in self.coverage.refused if each not in self.known_refusals]
 
     @property
+    def fails_only_for_findings(self) -> bool:
+        """Whether it is about a further guessed environment, so that what is missing is only named."""
+        return self.request is not None and self.request.is_further_guess and not self.is_strict
+
+    @property
     def is_refused(self) -> bool:
         """Whether Kubernetes would refuse an object or an update, and that fails the run."""
         return bool(self.new_refusals) or any(each.name == "refused-update" for each in findings(self.answers))
@@ -189,11 +194,14 @@ class DrillResult:
             found += (
                 evolve(gap, kind="left out", fails=fails, reason=Reason.INCOMPLETE) for gap in omission_gaps([each])
             )
-        return found
+        return [evolve(each, fails=False) for each in found] if self.fails_only_for_findings else found
 
     @cached_property
     def conclusion(self) -> Conclusion:
         """Whether the drill passes, and why."""
+        if self.fails_only_for_findings and not self.is_interrupted:
+            found = (each for each in findings(self.answers) if not self.coverage.has_only_side_files)
+            return conclude(found, (), Order.DRILL, [Reason.NONE_FOUND])
         more = {
             Reason.REFUSED: self.is_refused,
             Reason.NOTHING_CHECKED: self.is_idle,

@@ -76,7 +76,8 @@ def read_text(result: DrillResult) -> str:
     sources += (each.file for name, each in result.sources.items() if name not in coverage.units)
     if named := [*dict.fromkeys(_SOURCES.get(each, each) for each in sources)]:
         text += f" from {listed(named, 2)}"
-    marks = [f"environment {each.environment}" for each in coverage.folders if each.environment and each.declaration]
+    chosen = (each for each in coverage.folders if each.environment and (each.declaration or each.environments[1:]))
+    marks = [f"environment {each.environment}" for each in chosen]
     if any(each.has_guessed_sources for each in coverage.folders):
         marks.append("guessed")
     if defaults := sum(each.has_default_values for each in units):
@@ -167,5 +168,9 @@ def gaps_of(result: DrillResult) -> Iterator[Gap]:
     elif coverage.omitted or coverage.unknown_kinds:
         yield Gap(kind="left out", text=coverage_text(coverage), fails=False)
     if result.is_idle:
-        yield Gap(kind="no answer", text="None of the events can happen here, so nothing was simulated.")
+        yield Gap(
+            kind="no answer",
+            text="None of the events can happen here, so nothing was simulated.",
+            fails=not result.fails_only_for_findings,
+        )
     yield from result.gaps

@@ -34,6 +34,7 @@ from clusterproof.checker.reports.diagnostics.diagnostic import (
     lines_of_others,
 )
 from clusterproof.checker.reports.terminal.layout import PLAIN_WIDTH, Terminal, wrapped
+from clusterproof.checker.reports.terminal.passages import ASSUMED, NOT_CHECKED
 from clusterproof.checker.request.omissions import choices, fixtures
 from clusterproof.groups import grouped
 from clusterproof.wording import limited, listed
@@ -146,25 +147,31 @@ class Screen:
         for text in self.context:
             lines = wrapped(text, terminal.width, 2 * limit)
             context += lines if len(context) + len(lines) <= MAX_CONTEXT_LINES * scale else []
-        ending = wrapped(f"{self._outcome} {self._hint}", terminal.width, limit)
+        ending = wrapped(f"{self.outcome} {self._hint}", terminal.width, limit)
         return [*sections, [*(terminal.paint(each, "dim") for each in context), *ending]]
 
     @cached_property
-    def _outcome(self) -> str:
+    def outcome(self) -> str:
+        """The sum of the drill."""
         return outcome_text(self._result, self._entries)
+
+    def passages(self) -> Iterator[tuple[str, str]]:
+        """What is assumed and what is not checked, each with its heading."""
+        result = self._result
+        groups = (each for rule in ALWAYS_SHOWN for each in joined(n for n in result.notes if n.rule == rule))
+        if assumed := [says(*with_namespaces(each, result.namesakes)).strip() for each in groups]:
+            yield ASSUMED, " ".join(assumed)
+        rules = dict.fromkeys(each.rule for each in result.notes if each.severity is Severity.UNCHECKED)
+        left_out = ("unread-kind", *(GENERAL_LIMITS if self._has_outages else ()))
+        if unchecked := [RULES[each].title for each in rules if each not in left_out]:
+            yield NOT_CHECKED, f"{', '.join(unchecked)}."
 
     def _context_texts(self) -> Iterator[str]:
         """The most important first."""
         result = self._result
         yield from assumed_sources(result.coverage, verbose=False)
         yield unsimulated(result)
-        groups = (each for rule in ALWAYS_SHOWN for each in joined(n for n in result.notes if n.rule == rule))
-        if assumed := [says(*with_namespaces(each, result.namesakes)).strip() for each in groups]:
-            yield " ".join(["Assumed:", *assumed])
-        rules = dict.fromkeys(each.rule for each in result.notes if each.severity is Severity.UNCHECKED)
-        left_out = ("unread-kind", *(GENERAL_LIMITS if self._has_outages else ()))
-        if unchecked := [RULES[each].title for each in rules if each not in left_out]:
-            yield f"Not checked: {', '.join(unchecked)}."
+        yield from map(": ".join, self.passages())
         yield from (" ".join(one.text for one in choices(each)) for each in result.coverage.folders)
         yield from limited(_accepted(result), MAX_OF_A_CODE, "more accepted (-v)")
         # With --strict they are errors, and of many the first line says enough.
