@@ -22,13 +22,15 @@ __all__ = [
 ]
 
 if TYPE_CHECKING:
-    from clusterproof.checker.testing.failures import PropertyFailed, SpecWarning, replay_line, warn_of_mistakes
+    from clusterproof.checker.testing.failures import PropertyFailed, replay_line, warn_of_mistakes
+    from clusterproof.checker.testing.reminders import SpecWarning
     from clusterproof.checker.testing.searches import check, explore, explore_overlaps
     from clusterproof.checker.testing.steps import assert_fixed, replay
     from clusterproof.checker.testing.systems import system_from
 else:
     _MODULES = {
-        "failures": ("PropertyFailed", "SpecWarning", "replay_line", "warn_of_mistakes"),
+        "failures": ("PropertyFailed", "replay_line", "warn_of_mistakes"),
+        "reminders": ("SpecWarning",),
         "searches": ("check", "explore", "explore_overlaps"),
         "steps": ("assert_fixed", "replay"),
         "systems": ("system_from",),

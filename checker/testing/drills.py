@@ -22,6 +22,7 @@ from clusterproof.checker.k8s.drill.simulate.parallel import Runner
 from clusterproof.checker.k8s.drill.traces import refuse_large, write_traces
 from clusterproof.checker.k8s.reading.python_arguments import one_or_several
 from clusterproof.checker.k8s.reading.reading_sources import rendered_for_test
+from clusterproof.checker.render.escape import printable
 from clusterproof.checker.render.html.page import page
 from clusterproof.checker.reports.conclusion.answers import Answer, all_findings
 from clusterproof.checker.reports.terminal.layout import Terminal
@@ -32,8 +33,10 @@ from clusterproof.checker.request.errors import UsageError
 from clusterproof.checker.request.request import ALL_EVENTS
 from clusterproof.checker.search.replay.replay import ReplayError
 from clusterproof.checker.testing.building import InOneLine, request_from
-from clusterproof.checker.testing.failures import WIDTH, PropertyFailed, SpecWarning, folder_of_test, row
+from clusterproof.checker.testing.environments import blocks_for
+from clusterproof.checker.testing.failures import WIDTH, PropertyFailed, folder_of_test, row
 from clusterproof.checker.testing.option_names import PAGE, with_python_arguments
+from clusterproof.checker.testing.reminders import SpecWarning, covered_in_test, remind
 from clusterproof.data_classes import frozen
 from clusterproof.event_names import shown_event
 from clusterproof.system import System
@@ -52,6 +55,7 @@ class Finding:
         is_stuck: whether the event does not end. An outage in the same event is another finding.
         is_accepted: whether `accept` covers it.
         fix: what to change. An outage has that only with `fixes=True`.
+        environment: where it happens, if the manifests have several.
     """
 
     event: str
@@ -62,11 +66,13 @@ class Finding:
     is_stuck: bool
     is_accepted: bool
     fix: str
+    environment: str = ""
 
 
 def drill(
     manifests: ManifestsArgument,
     *,
+    environment: str = "",
     events: Iterable[str] = (),
     accept: Iterable[str] = (),
     settings: Mapping[str, object] | None = None,
@@ -84,7 +90,7 @@ def drill(
         drill(Chart("charts/web", {"replicas": 2}), events=["rollout"], beside=__file__)
 
     Args:
-        manifests, settings, needs, namespace, nodes, cluster, beside: as for `system_from`.
+        manifests, environment, settings, needs, namespace, nodes, cluster, beside: as for `system_from`.
         events: the only events, such as "rollout", "drain" and "worker-lost"; default: "all".
         accept: the accepted outages, such as "worker-lost<=60s". One for an unknown object gives a SpecWarning.
         fixes: whether to search for the changes that help, which takes several times as long.
@@ -103,6 +109,7 @@ def drill(
         raise UsageError('a drill takes no system; pass the manifests, as in drill("k8s/", events=["rollout"])')
     keys = {
         "manifests": one_or_several(manifests),
+        "environment": environment,
         "drill": {"events": () if events in (ALL_EVENTS, [ALL_EVENTS]) else events},
         "accept": accept,
         "settings": settings,
@@ -113,12 +120,23 @@ def drill(
     }
     asked = request_from(keys, str(beside))
     with InOneLine():
-        plan = planned_drill(rendered_for_test(asked))
-    return _findings(plan, out, fixes=fixes, allow_findings=allow_findings)
+        request = rendered_for_test(asked)
+    covered, results = covered_in_test(asked, request), dict[str, DrillResult]()
+    for block in blocks_for(covered):
+        with block:
+            with InOneLine():
+                own = rendered_for_test(covered.request_for(asked, block.name)) if block.is_further else request
+                plan = planned_drill(own)
+            results[block.name] = _passed(plan, out, fixes=fixes, allow_findings=allow_findings)
+    first, *further = ([says(e) for e in each.notes if e.rule == idle_acceptance.name] for each in results.values())
+    for text in first:
+        if all(text in each for each in further):  # another environment may have the object
+            warnings.warn(text, SpecWarning, stacklevel=2)
+    return [_finding(each, name) for name, result in results.items() for each in all_findings(result.answers)]
 
 
-def _findings(plan: DrillPlan, out: FilePath, *, fixes: bool, allow_findings: bool) -> list[Finding]:
-    """Run the drill. Returns and raises as `drill` does."""
+def _passed(plan: DrillPlan, out: FilePath, *, fixes: bool, allow_findings: bool) -> DrillResult:
+    """Run the drill. Raises as `drill` does."""
     __tracebackhide__ = True
     result = plan.run(Runner(), has_fixes=fixes, is_brief=not fixes)
     if result.is_interrupted:
@@ -129,11 +147,13 @@ def _findings(plan: DrillPlan, out: FilePath, *, fixes: bool, allow_findings: bo
         raise PropertyFailed("\n".join(["", report, *_saved(plan, result, folder_of_test(out))]))
     answered = {each.name for each in result.answers if each.state != "not checked"}
     if idle := [name for name in plan.facts.choice.events if name not in answered]:
-        raise PropertyFailed(f"nothing was checked for {shown_event(idle[0])}: the event cannot happen in this cluster")
-    for note in result.notes:
-        if note.rule == idle_acceptance.name:
-            warnings.warn(says(note), SpecWarning, stacklevel=3)
-    return [_finding(each) for each in all_findings(result.answers)]
+        text = f"nothing was checked for {shown_event(idle[0])}: the event cannot happen in this cluster"
+        if not plan.facts.request.is_further_guess:
+            raise PropertyFailed(text)
+        remind(f"In {plan.facts.request.sources.environment}, {text}.", stacklevel=3)
+    for gap in result.gaps if plan.facts.request.is_further_guess else ():
+        remind(printable(f"Not read in {plan.facts.request.sources.environment}: {gap.text}"), stacklevel=3)
+    return result
 
 
 def _without_findings(result: DrillResult) -> DrillResult:
@@ -141,7 +161,7 @@ def _without_findings(result: DrillResult) -> DrillResult:
     return attrs.evolve(result, answers=[attrs.evolve(each, is_weakness=True) for each in result.answers])
 
 
-def _finding(answer: Answer) -> Finding:
+def _finding(answer: Answer, environment: str) -> Finding:
     return Finding(
         event=answer.name if answer.event else "",
         object_name=answer.about,
@@ -151,6 +171,7 @@ def _finding(answer: Answer) -> Finding:
         is_stuck=answer.is_stuck,
         is_accepted=answer.state == "accepted",
         fix=with_python_arguments(answer.change),
+        environment=environment,
     )
 
 

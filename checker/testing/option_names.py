@@ -14,6 +14,7 @@ _ARGUMENTS = (
     (r"--(startup|zones)(?![\w=-])", r'settings={"\1": ...}'),
     (r"--event\s+([\w-]+)", r'events="\1"'),
     (r"--nodes(?![\w=-])", "nodes=..."),
+    (r"--environment\s+NAME", "environment=..."),
     (r"--twice\s+([\w./-]+)", r'the annotation clusterproof/may-run-twice: "true" on \1'),
     (r"(\bin\s+|\()-v\b", rf"\1{PAGE}"),
     (r"with\s+--explain\s+NAME", f"in {PAGE}"),

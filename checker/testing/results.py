@@ -16,10 +16,11 @@ from clusterproof.checker.reports.conclusion.mistakes import judged_mistakes
 from clusterproof.checker.request.request import Request
 from clusterproof.checker.request.subject import Subject
 from clusterproof.checker.results.result import CheckResult, PropertyResult
-from clusterproof.checker.results.verdict import Verdict
+from clusterproof.checker.results.verdict import Verdict, combined
 from clusterproof.checker.running.one_check import OneCheck
 from clusterproof.checker.testing.accepted import expected_in_tests
-from clusterproof.checker.testing.building import Source, source_of
+from clusterproof.checker.testing.building import Source, source_of, system_of
+from clusterproof.checker.testing.environments import sources_in
 from clusterproof.system import Bounds, System
 
 _OF_THE_REQUEST = {"engine": "auto", "sliced": None, "symmetry": None, "reductions": True}
@@ -38,6 +39,8 @@ def _also_for_events[**Arguments](search: Callable[Arguments, CheckResult]) -> C
 
     @wraps(search)
     def extended(system: System[Any], **options: Any) -> CheckResult:
+        if (whole := source_of(system)) and whole.further:
+            return _worst(whole, extended, options)
         source = _source_with_events(system, options)
         if source is None:
             asked = cluster.request.budgets if (cluster := source_of(system)) else None
@@ -48,6 +51,20 @@ def _also_for_events[**Arguments](search: Callable[Arguments, CheckResult]) -> C
         return _checked(source, options)
 
     return extended  # type: ignore[return-value]  # `wraps` gives it the signature
+
+
+def _worst(source: Source, search: Callable[..., CheckResult], options: dict[str, Any]) -> CheckResult:
+    """The result of the first environment with the most serious verdict. Its `warnings` name that environment."""
+    if options.get("properties") is not None:
+        options["properties"] = [*options["properties"]]
+    results: dict[Verdict | None, CheckResult] = {}
+    for block, one in sources_in(source):
+        with block:
+            result = search(system_of(one), **options)
+            if not block.is_further_guess or result.verdict in (Verdict.REFUTED, Verdict.ERROR):
+                warnings = (*result.warnings, f"This is the result of the environment {block.name}.")
+                results.setdefault(result.verdict, attrs.evolve(result, warnings=warnings))
+    return results[combined(results)]
 
 
 def _checked(source: Source, options: dict[str, Any]) -> CheckResult:
@@ -82,6 +99,8 @@ def explore_system(system: System[Any], **options: Any) -> CheckResult:
     from clusterproof.checker.running.one_search import OneSearch
     from clusterproof.checker.testing.in_tests import explore_source
 
+    if (whole := source_of(system)) and whole.further:
+        return _worst(whole, explore_system, options)
     if (source := _source_with_events(system, options)) is None:
         return _with_mistakes_of(system, explore.explore_system(system, **options))
     properties, bounds = options.pop("properties", None), options.pop("bounds", None)

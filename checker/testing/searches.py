@@ -8,15 +8,19 @@ from contextlib import chdir
 from types import CodeType, EllipsisType
 from typing import TYPE_CHECKING, Any
 
+from attrs import evolve
+
 from clusterproof.checker.check.complete import AUTO_ORDERS, check_system
+from clusterproof.checker.reports.conclusion.answers import has_findings
 from clusterproof.checker.request.argument_types import FilePath
 from clusterproof.checker.request.errors import UsageError
 from clusterproof.checker.results.result import CheckResult
 from clusterproof.checker.running.one_check import OneCheck
 from clusterproof.checker.search.shared.memory import rare_collections
 from clusterproof.checker.search.shared.time_left import SECONDS_AFTER_FAILURE
-from clusterproof.checker.testing.building import source_of
+from clusterproof.checker.testing.building import source_of, system_of
 from clusterproof.checker.testing.current_test import current_test
+from clusterproof.checker.testing.environments import sources_in
 from clusterproof.checker.testing.failures import PropertyFailed, folder_of_test, passed, row
 from clusterproof.system import Bounds, System
 
@@ -40,7 +44,7 @@ def check(
     """Check a system exhaustively, and fail unless every property that applies is PROVED.
 
     A cluster must recover from all events, unless the test names events, faults, actions or its own components.
-    Every search is complete, however long it takes.
+    Every search is complete, however long it takes. Each environment is checked, and the first one gives the result.
 
     A mistake in the manifests fails, too. A finding passes if an annotation or the check file of the system accepts it.
     Caveats and warnings give a SpecWarning. No fix is tried, and the search ends about three seconds after the first
@@ -67,11 +71,14 @@ def check(
     if source := source_of(system):
         from clusterproof.checker.testing.in_tests import check_source  # Hypothesis is slow to load
 
-        how = OneCheck(orders=orders, seconds_after_failure=SECONDS_AFTER_FAILURE)
-        result, subject = check_source(
-            source, properties, bounds, how, engine=engine, sliced=sliced, symmetry=symmetry, reductions=reductions
-        )
-        return passed(result, system, subject, out, allow_undetermined=allow_undetermined)
+        how, results = OneCheck(orders=orders, seconds_after_failure=SECONDS_AFTER_FAILURE), []
+        for block, one in sources_in(source):
+            with block:
+                result, subject = check_source(
+                    one, properties, bounds, how, engine=engine, sliced=sliced, symmetry=symmetry, reductions=reductions
+                )
+                results.append(passed(result, system_of(one), subject, out, allow_undetermined=allow_undetermined))
+        return results[0]
     with rare_collections():
         result = check_system(
             system,
@@ -136,10 +143,15 @@ def explore(
         from clusterproof.checker.running.one_search import OneSearch
         from clusterproof.checker.testing.in_tests import explore_source
 
-        search = OneSearch(profile=profile, bounds=bounds or Bounds(), examples=examples, seed=seed, database=database)
-        result, subject = explore_source(source, properties, search)
-        conventions.note_statistics(result)
-        return passed(result, system, subject, out, allow_undetermined=True, notes=notes)
+        search = OneSearch(profile=profile, bounds=bounds or Bounds(), examples=examples, seed=seed)
+        results: list[CheckResult] = []
+        for block, one in sources_in(source):
+            with block:
+                own = DatabaseSection(database, f"{block.name!a}".encode()) if database and results else database
+                result, subject = explore_source(one, properties, evolve(search, database=own))
+                conventions.note_statistics(result)
+                results.append(passed(result, system_of(one), subject, out, allow_undetermined=True, notes=notes))
+        return results[0]
     with rare_collections():
         result = explore_system(
             system,
@@ -181,10 +193,12 @@ def explore_overlaps(
     if source.own:
         raise UsageError("overlaps are searched without your own components; use explore")
     directory = folder_of_test(out)
-    with chdir(source.directory):
-        report = in_tests.report_for_tests(run.planned_overlaps(source.request), directory, seconds, seed)
-    if not report.conclusion.passes:
-        raise PropertyFailed(f"\n{report.text}{row('seed', str(seed))}")
+    for block, one in sources_in(source):
+        with block, chdir(one.directory):
+            report = in_tests.report_for_tests(run.planned_overlaps(one.request), directory, seconds, seed)
+            if not report.conclusion.passes:
+                text = f"\n{report.text}{row('seed', str(seed))}"
+                raise PropertyFailed(text, has_no_finding=not has_findings(report.answers))
     if source.request.properties or source.asked.events:
         explore(system, bounds=Bounds(seconds=seconds), seed=seed, out=out)
 

@@ -47,14 +47,14 @@ def system_from(
         system_from(manifests=["k8s/"], faults={"crash-node": 1}, beside=__file__)
 
     `check` and `explore` divide a cluster into groups of workloads. Any other use of the system, and any change to it,
-    builds the whole cluster, which may be too large for a proof.
+    builds the whole cluster, which may be too large for a proof. Likewise, only they cover each environment.
 
     Args:
         target: a built-in system, a check file, `FILE.py`, `FILE.py:NAME` or `module:NAME`.
         manifests: one or several of: a file, a folder, a text of YAML, an object as a dict, a `Chart`.
             A kustomization.yaml is rendered. A clusterproof.yaml gives its sources, nodes, scope and needs.
         environment, values, kinds, fetch, run_commands: as the options with these names. Without the first two, the
-            folder of a chart gets its default values.
+            folder of a chart gets its default values, unless it has several environments.
         group: the only objects of the manifests to use, such as `["Deployment/web", "Service/web"]`.
         namespace, nodes, cluster, needs: as in a check file; see docs/reference/configuration.md.
         events: `"all"`, or some such as `["rollout"]`, from which `check` and `explore` demand recovery. Default: all,

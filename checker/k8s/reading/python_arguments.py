@@ -15,10 +15,13 @@ from attrs import Factory, evolve
 
 from clusterproof.checker.k8s.reading.check_file import read_keys
 from clusterproof.checker.k8s.reading.check_file_sources import one_or_more, read_sources, refuse_unknown
+from clusterproof.checker.k8s.reading.expanding import own_request
+from clusterproof.checker.repository.guessing.candidates import values_of
 from clusterproof.checker.repository.helm.charts import CHART_FILE
 from clusterproof.checker.repository.sources import Declaration
 from clusterproof.checker.repository.workspace import Settings
 from clusterproof.checker.request.argument_types import Chart
+from clusterproof.checker.request.environments import environments_of
 from clusterproof.checker.request.errors import Place, unknown
 from clusterproof.checker.request.request import Request
 from clusterproof.components import unbounded
@@ -100,10 +103,12 @@ class _Arguments:
         )
 
     def as_chart(self, manifest: object) -> Chart | None:
-        """The chart with its default values, if a manifest is the path of one."""
-        if isinstance(manifest, str | os.PathLike) and os.path.isfile(self.directory / manifest / CHART_FILE):  # noqa: PTH113 (never raises)
-            return Chart(manifest)
-        return None
+        """The chart with its default values, if a manifest is the path of one without several environments."""
+        if not (isinstance(manifest, str | os.PathLike) and os.path.isfile(self.directory / manifest / CHART_FILE)):  # noqa: PTH113 (never raises)
+            return None
+        folder = self.directory / manifest
+        declared = environments_of(own_request(str(folder), Request()) or Request())
+        return None if declared[1:] or len(values_of(folder)) > 1 else Chart(manifest)
 
     def name_of(self, manifest: object, place: str) -> object:
         """The name under which an object or a text of YAML is now among `texts`. A path is its own name."""

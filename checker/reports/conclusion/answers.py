@@ -197,6 +197,11 @@ def findings(answers: Iterable[Answer]) -> list[Answer]:
     return [answer for answer in answers if answer.state == "finding"]
 
 
+def has_findings(answers: Iterable[Answer]) -> bool:
+    """Whether some answer fails the run, and not merely because it is missing."""
+    return any(each.fails and (each.state == "finding" or each.counts_as is Reason.ERROR) for each in answers)
+
+
 def is_expected(answer: Answer) -> bool:
     """Whether the answer is a finding that fails no run, because it is accepted or in the baseline."""
     return answer.state in ("accepted", "known")
