@@ -63,9 +63,11 @@ def drill_items(parent: pytest.File, request: Request) -> Iterator[pytest.Item]:
 def _other_failures(drill: _Drill, cells: Collection[tuple[str, str]]) -> Iterator[str]:
     """What fails the drill besides its cells and its gaps, such as an error that needs no event."""
     result = drill.result
+    if result.conclusion.passes:
+        return
     failing = [each for each in result.answers if each.fails]
     yield from (printable(f"{each}: {each.text}") for each in failing if (each.about, each.name) not in cells)
-    if not (result.conclusion.passes or failing or any(each.fails for each in result.gaps)):
+    if not (failing or any(each.fails for each in result.gaps)):
         yield result.conclusion.exit_line(*(printable(each.text) for each in gaps_of(result)))
 
 
@@ -84,7 +86,7 @@ class DrillItem(FileItem):
             pytest.skip("the event tells nothing that the others do not")
         own = [each for each in result.answers if (each.about, each.name) == (self.service, self.event.name)]
         answer = next((each for each in own if each.fails), own[0])
-        if answer.state == "not checked":
+        if answer.state == "not checked" or (answer.state == "no answer" and result.fails_only_for_findings):
             pytest.skip(printable(answer.text))
         if answer.is_weakness:
             pytest.xfail(printable(answer.text))

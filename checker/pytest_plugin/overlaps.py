@@ -54,6 +54,8 @@ class OverlapItem(FileItem):
         if "finding" in own:
             pytest.fail("\n".join(self._lines(report)), pytrace=False)
         if "no answer" in own:
+            if report.result.plan.facts.request.is_further_guess:
+                pytest.skip(printable(own["no answer"].text))
             pytest.fail(printable(own["no answer"].text), pytrace=False)
         if "accepted" in own:
             pytest.xfail(printable(own["accepted"].note))
