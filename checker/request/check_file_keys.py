@@ -178,7 +178,7 @@ def _action(command: Any) -> Schema:
 KEYS: Mapping[str, Key] = {
     "sources": Key("what is deployed: paths, kustomizations, charts and commands", _sources),
     "exclude": Key("files, and objects as KIND/NAME, that are not deployed", lambda: _one_or_more(TEXT)),
-    "environments": Key("further keys for each environment; a check covers all, and a drill the first", _environments),
+    "environments": Key("further keys for each environment; all of them are checked", _environments),
     "target": Key("a built-in system, or one such as shop.py, which runs only with --target", lambda: PATH),
     "cluster": Key("the nodes: a kind configuration", lambda: PATH),
     "nodes": Key("the nodes: the output of kubectl get nodes -o yaml", lambda: PATH),

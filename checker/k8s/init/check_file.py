@@ -89,7 +89,7 @@ def _environments(proposals: Sequence[Proposal], empty: Sequence[Proposal]) -> I
     if shared:
         yield from _sources([each for each in first.active if each.fields in shared])
     yield "# These environments were guessed from the names of folders and files. Delete any that is wrong."
-    yield "environments:  # `prove` checks all of them. A drill takes the first, or that of --environment NAME."
+    yield "environments:  # All of them are checked, unless you select one with --environment NAME."
     for each in proposals:
         yield from (f"  {line}" for line in _environment(each, shared, is_first=each is first))
     for each in empty:

@@ -72,7 +72,7 @@ def coverage_lines(trials: Sequence[Trial], omitted: Sequence[Omission]) -> Iter
         yield "Not checked:"
         yield from (f"  {line}" for line in lines)
     if trials[1:]:
-        yield "`prove` also checks the other environments:"
+        yield "The other environments will be checked, too:"
         yield from (f"  {each.proposal.environment or 'default'}: {_environment(each)}" for each in trials[1:])
 
 
