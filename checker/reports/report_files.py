@@ -23,6 +23,7 @@ from clusterproof.wording import counted
 if TYPE_CHECKING:
     from clusterproof.checker.render.html.document import Document
     from clusterproof.checker.reports.conclusion.source_rows import SourceRow
+    from clusterproof.models.kubernetes.api.omissions import Omission
 
 
 @frozen(kw_only=True)
@@ -43,6 +44,8 @@ class Report:
     """The end of that line's first sentence, which names the events."""
     rows: Sequence[SourceRow] = ()
     """Its sources, also if there is only one."""
+    omitted: Sequence[Omission] = ()
+    """What is missing from its manifests."""
     skipped: Mapping[str, str] = Factory(dict)
     """The sources that a guess has left out, each with the reason."""
     text: str = ""

@@ -26,7 +26,9 @@ def remind(text: str, *, stacklevel: int) -> None:
 
 def covered_in_test(asked: Request, request: Request) -> Covered:
     """The environments of a test. Warns if nodes or a second input leave out some, and the test has chosen none."""
-    covered = covered_environments(asked, request)
+    from clusterproof.checker.k8s.reading.reading_sources import rendered_for_test  # loads the model
+
+    covered = covered_environments(asked, request, rendered_for_test)
     if not (covered.names or (asked.rendering and (asked.rendering.environment or asked.rendering.values))):
         warn_of_further_environments(environments_of(request))
     return covered

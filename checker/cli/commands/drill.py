@@ -14,7 +14,7 @@ import attrs
 
 from clusterproof.checker.answering.resolving import expanded
 from clusterproof.checker.cli.drain_option import drain_report, refuse_conflicts, save_dump
-from clusterproof.checker.cli.each_environment import Turn, each_environment
+from clusterproof.checker.cli.each_environment import Turn, covered_by, each_environment
 from clusterproof.checker.cli.explain_option import explain_codes, is_explained
 from clusterproof.checker.cli.from_option import planned_comparison
 from clusterproof.checker.cli.input_options import input_fields
@@ -52,7 +52,7 @@ from clusterproof.checker.reports.terminal.layout import Terminal
 from clusterproof.checker.reports.terminal.output import NOT_WRITTEN, is_written
 from clusterproof.checker.reports.terminal.progress import ProgressLine
 from clusterproof.checker.reports.terminal.workflow_log import is_github
-from clusterproof.checker.request.environments import Covered, covered_environments, environment_of, environments_of
+from clusterproof.checker.request.environments import Covered, environment_of, environments_of
 from clusterproof.checker.request.errors import UsageError
 from clusterproof.checker.request.merging import parse_settings
 from clusterproof.checker.request.omissions import unit_rows
@@ -104,7 +104,7 @@ def _one_version(options: argparse.Namespace) -> int:
     if not _needs_plan(options, request):
         return _without_plan(request, options)
     whole, drilled = Turn(options=options, asked=asked, expanded=request), list[_Drilled]()
-    covered = Covered() if options.explain or options.write_fixes else covered_environments(asked, request)
+    covered = Covered() if options.explain or options.write_fixes else covered_by(whole)
     answer = partial(_report_of_environment, drilled)
     with deferred_interrupts():
         report = _joined(each_environment(whole, covered, answer), options) if covered.names else answer(whole)

@@ -7,7 +7,7 @@ from collections import Counter
 from collections.abc import Iterator, Sequence
 from typing import TYPE_CHECKING
 
-from attrs import evolve
+from attrs import evolve, field
 
 from clusterproof.checker.reports.conclusion.answers import is_expected
 from clusterproof.checker.reports.conclusion.report_data import ReportData
@@ -36,7 +36,7 @@ class SourceRow:
     word: str
     name: str
     text: str
-    is_shared: bool = False
+    is_shared: bool = field(default=False, eq=False)
     """Whether nothing assigns it to an environment."""
 
     def __str__(self) -> str:

@@ -12,7 +12,7 @@ from clusterproof.wording import counted
 
 MAX_ROWS = 6
 """The limit for each word, so that the errors stay on the first screen."""
-MAX_NAME_WIDTH = 44
+MAX_NAME_WIDTH = 36
 """A longer name moves the text of its own row only."""
 
 
