@@ -140,7 +140,8 @@ def proposal_for(folder: Path, settings: Settings) -> Proposal:
 def _excluded(deployed: Deployed) -> list[str]:
     """The Flux and Argo CD objects that belong to other environments, or repeat other units."""
     used = {(each.unit.kind, each.unit.name) for each in deployed.units}
-    skipped = {(each.kind, each.name) for each in deployed.skipped if each.kind not in (FILES, KUSTOMIZATION, CHART)}
+    units = (unit for unit, why in deployed.skipped.items() if why is not Skipped.DESTINATION)  # a check splits them
+    skipped = {(each.kind, each.name) for each in units if each.kind not in (FILES, KUSTOMIZATION, CHART)}
     return [f"{kind}/{name}" for kind, name in sorted(skipped - used)]
 
 

@@ -375,7 +375,6 @@ def test_the_functions_of_variables(text, expected):
 @pytest.mark.parametrize(
     ("deployer", "field"),
     [
-        (flux("a", "web", kubeConfig={"secretRef": {"name": "other"}}), "spec.kubeConfig"),
         (flux("a", "web", postBuild={"invented": 1}, force=True, unset=False), "spec.postBuild.invented"),
         (
             flux("a", "web") + custom(SOURCE, "GitRepository", "flux-system", url=URL, include=[{"toPath": "web"}]),

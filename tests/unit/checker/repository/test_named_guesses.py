@@ -7,7 +7,6 @@ from pathlib import Path
 import pytest
 import yaml
 from unit.checker.repository.repositories import (
-    ARGO,
     URL,
     argo,
     chart,
@@ -80,19 +79,6 @@ ORIGIN = {".git/config": f'[remote "origin"]\nurl = {URL}\n'}
 
 def _statuses():
     return {row["name"]: row["status"] for row in unit_rows(deployed())}
-
-
-@pytest.mark.slow
-@pytest.mark.parametrize(
-    ("other", "is_named"), [({"server": "https://b.invalid"}, True), ({"name": "in-cluster"}, False)]
-)
-def test_applications_for_two_clusters_are_named(drill, other, is_named):
-    """The two spellings of Argo CD's own cluster are one destination."""
-    for name, to in (("web", {"server": "https://kubernetes.default.svc"}), ("db", other)):
-        application = custom(ARGO, "Application", name, source={"repoURL": URL, "path": name}, destination=to)
-        write(ORIGIN | {f"argo/{name}.yaml": application, f"{name}/all.yaml": workload(name)})
-
-    assert ("different destinations (db, web) are treated as one cluster" in drill("-f", ".").said) is is_named
 
 
 @pytest.mark.slow

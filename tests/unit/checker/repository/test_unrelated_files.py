@@ -49,7 +49,7 @@ STAGES = {"envs/dev/web.yaml": workload("trial"), "envs/prod/web.yaml": workload
         ({"wiki/all.yaml": workload("wiki") + secret("forum")}, {"forum", "wiki"}, False),
         ({"routes/wiki.yaml": ingress("wiki")}, {"forum/forum", "wiki"}, False),
         ({"routes/wiki.yaml": ingress("wiki"), "routes/forum.yaml": ingress("forum")}, {"forum", "wiki"}, True),
-        ({"wiki/all.yaml": secret("wiki")}, {"forum"}, True),
+        ({"wiki/all.yaml": secret("wiki")}, {"forum"}, False),
         ({"wiki/all.yaml": workload("forum") + secret("wiki")}, {"forum"}, True),
     ],
     ids=["different", "equal", "one is tied", "both are tied", "no application", "one application"],

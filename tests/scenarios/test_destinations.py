@@ -1,0 +1,142 @@
+"""Each cluster to which Argo CD or Flux deploy workloads is an environment."""
+
+from __future__ import annotations
+
+from pathlib import Path
+
+import pytest
+from support.harness.commands import Ran, run_command
+from support.kubernetes.builder import as_text, budget, workload
+from unit.checker.repository.repositories import ARGO, URL, custom, flux, write
+
+from clusterproof.testing import PropertyFailed, check, system_from
+
+pytestmark = [pytest.mark.usefixtures("in_empty_folder"), pytest.mark.slow]
+
+WEB, BLOCKING = as_text(workload(replicas=2)), as_text(budget(minAvailable=2))
+ORIGIN = {".git/config": f'[remote "origin"]\nurl = {URL}\n'}
+
+
+def application(path: str, cluster: str) -> str:
+    """An Application that deploys a folder to a cluster, which is given by its name or its URL."""
+    destination = {"namespace": "shop", "server" if "://" in cluster else "name": cluster}
+    source = {"repoURL": URL, "path": path}
+    return custom(ARGO, "Application", path.replace("/", "-"), source=source, destination=destination)
+
+
+def remote(path: str, cluster: str) -> str:
+    """The same for Flux."""
+    return flux(path.replace("/", "-"), path, kubeConfig={"secretRef": {"name": f"{cluster}-kubeconfig"}})
+
+
+def proved(files: dict[str, str], *words: str) -> Ran:
+    """Check the drains of a repository."""
+    write(ORIGIN | files)
+    return run_command("prove", "--event=drain", "--cores=1", "--try-fixes=off", *words)
+
+
+def regions(deployer=application) -> dict[str, str]:
+    """One workload, which has other replicas in the second of two clusters."""
+    apps = deployer("regions/eu", "eu") + deployer("regions/us", "us")
+    return {"apps/web.yaml": apps, "regions/eu/web.yaml": as_text(workload(replicas=3)), "regions/us/web.yaml": WEB}
+
+
+FLAW = {"regions/us/budget.yaml": BLOCKING}
+ASKED = {
+    "guessed": ({}, ()),
+    "declared": ({"clusterproof.yaml": "sources: [apps]\n"}, ()),
+    "file": ({}, ("apps/web.yaml",)),
+}
+
+
+@pytest.mark.parametrize("deployer", [application, remote])
+@pytest.mark.parametrize("how", ASKED)
+def test_a_flaw_in_the_second_cluster_fails(deployer, how: str) -> None:
+    """Its twin passes in both, and so does the other cluster alone."""
+    more, words = ASKED[how]
+
+    assert proved(regions(deployer) | more, *words).out.startswith("PASSED in 2 environments: eu, us.")
+    assert proved(FLAW, *words).out.startswith("FAILED in 1 of 2 environments: us.")
+    alone = proved({}, *words, "--environment=eu")
+    assert (alone.code, "other destinations: us (--environment)" in alone.screen) == (0, True)
+
+
+def test_a_test_and_a_drill_cover_both() -> None:
+    """They name the cluster."""
+    write(ORIGIN | regions() | FLAW)
+
+    with pytest.raises(PropertyFailed, match="in the environment us"):
+        check(system_from(manifests=".", events="drain"))
+    assert run_command("drill", ".", "--event=drain").out.startswith("FAILED in 1 of 2 environments: us.")
+
+
+def test_init_keeps_both() -> None:
+    """Its file needs no entry for a destination, even if each has a folder of Applications."""
+    apps = {f"apps/{each}/web.yaml": application(f"regions/{each}", each) for each in ("eu", "us")}
+    write(ORIGIN | regions() | FLAW | {"apps/web.yaml": ""} | apps)
+    run_command("init")
+
+    assert proved({}).out.startswith("FAILED in 1 of 2 environments: us.")
+
+
+def test_a_trace_of_the_second_cluster_replays() -> None:
+    """It records its destination."""
+    proved(regions() | FLAW, "--out=out")
+    (trace,) = Path("out/us").glob("*.json")
+
+    assert "replayed in us" in run_command("replay", str(trace)).out
+
+
+@pytest.mark.parametrize(
+    ("web", "other", "code"),
+    [
+        ("eu", "eu", 1),
+        ("eu", "us", 0),
+        ("eu", "https://eu.invalid", 1),
+        ("in-cluster", "https://kubernetes.default.svc", 1),
+    ],
+)
+def test_a_budget_counts_where_it_may_be(web: str, other: str, code: int) -> None:
+    """A name and a URL may mean one cluster, so a destination without workloads is left out only if it differs."""
+    apps = application("web", web) + application("rules", other)
+
+    assert proved({"apps/all.yaml": apps, "web/web.yaml": WEB, "rules/budget.yaml": BLOCKING}).code == code
+
+
+STAGES = {
+    f"apps/{stage}/web.yaml": "".join(application(f"web/{stage}/{each}", f"{stage}-{each}") for each in ("eu", "us"))
+    for stage in ("prod", "dev")
+} | {f"web/{stage}/{each}/web.yaml": WEB for stage in ("prod", "dev") for each in ("eu", "us")}
+FLAWED_STAGES = STAGES | {"web/dev/us/budget.yaml": BLOCKING}
+
+
+def test_a_further_stage_has_destinations_too() -> None:
+    """The name of a stage covers all of them, and an unknown one is refused."""
+    assert proved(FLAWED_STAGES).out.startswith("FAILED in 1 of 4 environments: dev@dev-us.")
+    assert proved({}, "--environment=dev").out.startswith("FAILED in 1 of 2 environments: dev@dev-us.")
+    assert proved({}, "--environment=dev@dev-eu").code == 0
+    assert "there is no environment 'dev@ap'" in proved({}, "--environment=dev@ap").err
+
+
+@pytest.mark.parametrize("command", ["prove", "drill"])
+@pytest.mark.parametrize(("old", "new"), [(regions(), FLAW), (STAGES, FLAWED_STAGES)], ids=["clusters", "stages"])
+def test_a_change_of_the_last_cluster_is_checked(command: str, old: dict[str, str], new: dict[str, str]) -> None:
+    """No other cluster is touched."""
+    write({f"{folder}/{name}": text for folder in ("old", "new") for name, text in (ORIGIN | old).items()})
+    words = (command, "new", "--from=old", "--event=drain", "--cores=1")
+    assert run_command(*words).code == 0
+
+    write({f"new/{name}": text for name, text in new.items()})
+    assert run_command(*words).code == 1
+
+
+def test_two_names_for_what_one_cluster_gets_are_one_environment() -> None:
+    """Argo CD deploys both overlays from the folder prod, so the name prod-eu adds nothing."""
+    overlays = {f"web/overlays/prod-{each}/web.yaml": as_text(workload(each)) for each in ("eu", "us")}
+    apps = {
+        "apps/prod/web.yaml": "".join(application(f"web/overlays/prod-{each}", each) for each in ("eu", "us")),
+        "apps/dev/web.yaml": application("web/overlays/dev", "dev"),
+    }
+    ran = proved(overlays | apps | {"web/overlays/dev/web.yaml": WEB})
+
+    assert ran.out.startswith("PASSED in 3 environments: prod@eu, prod@us, dev.")
