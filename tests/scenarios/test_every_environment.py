@@ -200,4 +200,4 @@ def test_pytest_covers_them_too(pytester: pytest.Pytester) -> None:
 
     ran.stdout.fnmatch_lines(["clusterproof.yaml::after-* PASSED*", "clusterproof.yaml::staging::after-* FAILED*"])
     assert pytester.runpytest(*words, "--clusterproof-environment=prod").ret == 0
-    assert pytester.runpytest("clusterproof.yaml::staging").parseoutcomes() == {"failed": 1}
+    assert pytester.runpytest("clusterproof.yaml::staging", *words).parseoutcomes()["failed"] == 1

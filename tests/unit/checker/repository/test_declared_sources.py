@@ -55,7 +55,7 @@ environments:
 
     assert pods() == {"db": 1, "web": 1}
     assert pods("--environment", "prod") == {"db": 1, "live/web": 3}
-    assert [drill(*words, event="container-crash").code for words in ((), ("--environment", "production"))] == [0, 1]
+    assert [drill("--environment", each, event="container-crash").code for each in ("staging", "production")] == [0, 1]
     assert "there is no environment 'qa'" in drill("--environment", "qa").said
 
 

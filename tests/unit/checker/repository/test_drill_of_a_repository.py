@@ -102,7 +102,8 @@ def test_environments_are_named(drill):
     """The report says which environment it is about, the units can be listed, and a wrong name is refused."""
     write({f"k8s/{name}/web.yaml": workload("web", 2) for name in ("dev", "prod")})
 
-    assert "Environment: prod. Others, guessed from file names: dev (--environment NAME)." in drill("-f", ".").said
+    assert drill("-f", ".").said.startswith("PASSED in 2 environments: prod, dev.")
+    assert "Environment: prod. Others, guessed from file names: dev" in drill("-f", ".", "--environment", "prod").said
     assert drill("-f", ".", "--list-units", "--environment", "dev").said.startswith(
         "files k8s/dev read files k8s/prod not read: it seems to belong to another environment"
     )
