@@ -57,6 +57,7 @@ _STANDS_BEFORE = {
     "wide-selector": "port-variable",
     "other-port": "port-variable",
     "reset-replicas": "drain-pace",
+    "tolerated-cordon": "drain-pace",
     "doubtful-value": "input",
     "heap-above-limit": "near-memory-limit",
 }

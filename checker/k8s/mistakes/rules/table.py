@@ -7,6 +7,7 @@ from clusterproof.checker.k8s.mistakes.rules import (
     admission,
     certificates,
     cold_starts,
+    cordons,
     deletions,
     order,
     policies,
@@ -31,4 +32,5 @@ OF_ONE_VERSION: Sequence[Rule[ManifestFacts]] = rules_in(
     order,
     deletions,
     admission,
+    cordons,
 )

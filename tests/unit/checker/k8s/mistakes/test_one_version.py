@@ -176,6 +176,12 @@ def with_heap(size: str) -> Object:
     return workload("web", {**env(JAVA_OPTS=f"-Xmx{size}"), "resources": {"limits": {"memory": "1Gi"}}})
 
 
+def tolerating(**fields: str) -> Object:
+    """Return the fields of a pod with one toleration."""
+    return {"tolerations": [{"operator": "Exists", **fields}]}
+
+
+CORDON = "node.kubernetes.io/unschedulable"
 MAILER = workload("mailer", ports(25), selector={"part": "mail"}, labels={"app": "web"})
 REGISTRY: Objects = [service(), ingress(host="images.example.com")]
 RISKS: list[tuple[str, Objects, Objects]] = [
@@ -189,6 +195,14 @@ RISKS: list[tuple[str, Objects, Objects]] = [
         [WEB, service(), webhook(resources="pods/binding", failurePolicy="Ignore")],
     ),
     ("heap-above-limit", [with_heap("2g")], [with_heap("512m")]),
+    ("tolerated-cordon", [workload(pod=tolerating())], [workload(pod=tolerating(key="monitoring"))]),
+    ("tolerated-cordon", [workload(pod=tolerating(key=CORDON))], [workload(pod=tolerating(effect="NoExecute"))]),
+    (
+        "tolerated-cordon",
+        [workload(kind="StatefulSet", pod=tolerating())],
+        [workload(kind="DaemonSet", pod=tolerating())],
+    ),
+    ("tolerated-cordon", [workload(replicas=1, pod=tolerating())], [workload(replicas=0, pod=tolerating())]),
     ("registry-cycle", [workload("web", {"image": "images.example.com/web:1"}), *REGISTRY], [WEB, *REGISTRY]),
 ]
 
