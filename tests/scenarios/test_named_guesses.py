@@ -332,6 +332,14 @@ def test_an_error_names_the_assumed_default_class():
     assert run_on(ROLLOUT, *with_disk(""), *others).code == 0
 
 
+def test_an_error_names_that_nobody_supplies_a_volume():
+    """An administrator may create the volume for a claim without a class."""
+    (guess,) = run_on(ROLLOUT, *with_disk("")).details("guess")
+
+    assert "Nobody is assumed to supply a PersistentVolume" in guess
+    assert run_on(ROLLOUT, *with_disk(""), volume()).code == 0
+
+
 def test_the_options_for_several_classes_add_up():
     """A further option keeps the earlier ones, and the classes of the check file."""
     files = app(*with_disk(), workload("db", pod=mounts("db")), one_node_claim("db", "fast"))

@@ -22,6 +22,10 @@ from clusterproof.wording import series, some_of
 
 _MADE_ANEW = "A claim cannot be edited, so delete it first if it is Pending in your cluster."
 _REFUSES_SELECTORS = "The provisioner is assumed to refuse a claim with a selector, as the usual ones do."
+_NOT_SUPPLIED = (
+    'Nobody is assumed to supply a PersistentVolume for storageClassName: "" outside these manifests. '
+    "If your cluster has one, add its manifest with -f FILE."
+)
 
 
 def with_unbindable_claims(found: Diagnosis, c: Cluster, p: PodId) -> Diagnosis:
@@ -35,7 +39,9 @@ def with_unbindable_claims(found: Diagnosis, c: Cluster, p: PodId) -> Diagnosis:
             continue
         claim = scope.unbindable.claim
         happened.append(f"PersistentVolumeClaim/{name} stays Pending: {_why(scope.unbindable)}.")
-        if has_selector(claim) and not (claim.volume_name or claim.storage_class == ""):
+        if claim.storage_class == "" and not (claim.volume_name and scope.unbindable.meant):
+            guesses.append(_NOT_SUPPLIED)
+        elif has_selector(claim) and not claim.volume_name:
             guesses.append(_REFUSES_SELECTORS)
     return evolve(found, happened=tuple(happened), guesses=tuple(dict.fromkeys(guesses)))
 
