@@ -78,7 +78,7 @@ class Origins:
             return Resource(with_lines_of(built.node, None, 1), self.workspace.shown(file) if generated else built.file)
         original, chain = found
         setters = {**original.setters, **dict(self._setters(built, original.name, chain))}
-        return Resource(with_lines_of(built.node, original.node, original.node.line), original.file, setters)
+        return evolve(original, node=with_lines_of(built.node, original.node, original.node.line), setters=setters)
 
     def _original(self, built: Resource, file: Path) -> tuple[Resource, Chain] | None:
         """The object of a file that the prefixes, suffixes and namespaces of some chain turn into the built one."""

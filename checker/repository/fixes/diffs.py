@@ -1,11 +1,13 @@
 """Shows a fix as an edit of the user's files.
 
 A diff compares an object with the result of the same merge that trials use, so it shows what was tried. It is made
-from parsed objects, because the file may be a template, JSON or standard input.
+from parsed objects, because the file may be a template, JSON or standard input. Under a template, it is shown
+only if the template has each line that it keeps or removes.
 """
 
 from __future__ import annotations
 
+import re
 from collections.abc import Collection, Iterator, Mapping, Sequence
 from pathlib import Path
 from typing import Any
@@ -21,7 +23,7 @@ from clusterproof.models.kubernetes.api.yaml_nodes import ListNode, MapNode, Nod
 from clusterproof.models.kubernetes.explain.catalogue.fix import Fix, Yaml
 from clusterproof.models.kubernetes.explain.catalogue.refusals import node_of, patched
 from clusterproof.models.kubernetes.manifests.patches import merged
-from clusterproof.models.kubernetes.manifests.resources import value_of
+from clusterproof.models.kubernetes.manifests.resources import leaves, value_of
 from clusterproof.models.kubernetes.manifests.secret_values import SecretValues
 from clusterproof.models.kubernetes.manifests.yaml_writing import INDENT, MAX_FLOW_WIDTH, flow_text, short_lines
 
@@ -29,6 +31,7 @@ FIRST_STEP = "step 1 of 2, which only prepares the fix"
 SECOND_STEP = "step 2 of 2, after you have applied step 1"
 NEW_RELEASE = "enough for a new release"
 RUNNING_RELEASE = "a running release needs this first; undo it with the value"
+_NO_CONTENT = re.compile(r"\s#.*|[\s\"']")
 
 
 def diffs_of(fix: Fix, written: Sequence[WrittenObject], secret_values: Collection[str]) -> tuple[Diff, ...]:
@@ -39,16 +42,18 @@ def diffs_of(fix: Fix, written: Sequence[WrittenObject], secret_values: Collecti
     return _edits(fix, written, writer)
 
 
-def _two_steps(fix: Fix, first_patch: Yaml, old: WrittenObject, writer: _Writer) -> tuple[Diff, Diff]:
+def _two_steps(fix: Fix, first_patch: Yaml, old: WrittenObject, writer: _Writer) -> tuple[Diff, ...]:
     """The edit of the first step, and the edit of its result. A value that makes the whole fix comes first."""
     assert len(fix.patches) == 1, "the second step would hide the other patches"
     first_fix, between = attrs.evolve(fix, patches=(first_patch,)), patched(old, first_patch)
-    (first,) = _edits(first_fix, [old], writer)
+    firsts, whole = _edits(first_fix, [old], writer), _edits(fix, [old], writer)
     before, after = values_to_set(first_fix, [old]), values_to_set(fix, [between])
-    if not before and values_to_set(fix, [old]):  # only the preparation needs the template
-        (whole,) = _edits(fix, [old], writer)
-        return attrs.evolve(whole, heading=NEW_RELEASE), attrs.evolve(first, heading=RUNNING_RELEASE)
     is_of_values = bool(before and after)
+    if not (firsts and (whole or is_of_values)):  # a template lacks the lines of a step
+        return ()
+    (first,) = firsts
+    if not before and values_to_set(fix, [old]):  # only the preparation needs the template
+        return attrs.evolve(whole[0], heading=NEW_RELEASE), attrs.evolve(first, heading=RUNNING_RELEASE)
     if not is_of_values:
         before, after = value_of(between.node)["spec"], fix.patches[0]["spec"]
     lines = tuple(attrs.evolve(line, number=None) for line in writer.fields(node_of(before), merged(before, after)))
@@ -63,8 +68,9 @@ def _edits(fix: Fix, written: Sequence[WrittenObject], writer: _Writer) -> tuple
         place, _ = first.places_of_change(fix.patches[0])
         where = f"{place}, under `set`" if is_check_file(Path(place.file)) else str(place)
         return (Diff(place=where, lines=tuple(writer.added(values)), is_of_values=True),)
-    diffs = (_diff(patch, object_of(patch, written), writer) for patch in (*fix.documents, *fix.unwritable))
-    return tuple(each for each in diffs if each.lines)
+    diffs = [_diff(patch, object_of(patch, written), writer) for patch in (*fix.documents, *fix.unwritable)]
+    # A part of a fix would pass for all of it.
+    return () if None in diffs else tuple(each for each in diffs if each and each.lines)
 
 
 def quoted_field(written: WrittenObject, field: str, secret_values: Collection[str]) -> tuple[Diff, ...]:
@@ -76,23 +82,54 @@ def quoted_field(written: WrittenObject, field: str, secret_values: Collection[s
         return ()
     first, *others = _Writer(secret_values).added({field.rpartition(".")[2]: value_of(node)})
     number = place.line if place.has_lines else None
-    return () if others else (Diff(place=str(place), lines=(DiffLine(Mark.KEPT, first.text, number),)),)
+    lines = _as_in_file([DiffLine(Mark.KEPT, first.text, number)], written)
+    return () if others or lines is None else (Diff(place=str(place), lines=tuple(lines)),)
 
 
-def _diff(patch: Yaml, old: WrittenObject | None, writer: _Writer) -> Diff:
+def _diff(patch: Yaml, old: WrittenObject | None, writer: _Writer) -> Diff | None:
+    """The edit of one object; None if its template lacks the lines."""
     if old is None:
         return Diff(place="", lines=tuple(writer.added(patch)))
     if "$patch" in patch:
-        return Diff(place=str(old.source), lines=tuple(writer.fields(old.node, {})))
-    lines = _without_outer_keys(list(writer.fields(old.node, merged(value_of(old.node), changed_fields(patch)))))
+        removed = _as_in_file([*writer.fields(old.node, {})], old)
+        return None if removed is None else Diff(place=str(old.source), lines=tuple(removed))
     place, field = old.places_of_change(patch)
     if place.key:  # these lines are of the manifest, and the chart may read no such values
         place = field
+    changed = [*writer.fields(old.node, merged(value_of(old.node), changed_fields(patch)))]
+    lines = _as_in_file(changed, old) if place == field else changed
+    if lines is None:
+        return None
+    lines = _without_outer_keys(lines)
     if place != field or not place.has_lines:  # if an overlay sets the field, the numbers are not of that file
         lines = [attrs.evolve(line, number=None) for line in lines]
     elif lines and lines[0].number:
         place = attrs.evolve(place, line=lines[0].number)
     return Diff(place=str(place), lines=tuple(lines))
+
+
+def _as_in_file(lines: list[DiffLine], old: WrittenObject) -> list[DiffLine] | None:
+    """The lines of a diff in the words of the object's template; None if that lacks one."""
+    if old.template is None:
+        return lines
+    found = [line if line.number is None else _in_template(line, old) for line in lines]
+    return None if None in found else [*filter(None, found)]
+
+
+def _in_template(line: DiffLine, old: WrittenObject) -> DiffLine | None:
+    """A line that only shows the place may have an action, as the name of a container often has.
+
+    The fields of all items of a list have the lines of the first one, so such a line must stand for a single field.
+    """
+    real = dict(enumerate(old.template or (), 1)).get(line.number or 0, "").strip().removeprefix("- ").lstrip()
+    text = line.text.lstrip().removeprefix("- ")
+    if _NO_CONTENT.sub("", real) == _NO_CONTENT.sub("", text):
+        return line
+    key, _, value = text.partition(": ")
+    is_single = sum(number == line.number for _, _, number in leaves(old.node)) == 1
+    if line.mark is Mark.KEPT and value and is_single and real.startswith(f"{key}: ") and "{{" in real:
+        return attrs.evolve(line, text=line.text.removesuffix(text) + real)
+    return None
 
 
 def _without_outer_keys(lines: list[DiffLine]) -> list[DiffLine]:

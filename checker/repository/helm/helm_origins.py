@@ -82,9 +82,10 @@ class Templates:
             if all(each.keys.get(path) == key for each in alike if path in each.lines)
         }
         if file is None or self.workspace.is_downloaded(file):
-            return Resource(_with_lines(node, {}, (), self.declared.line), self.declared.file, setters)
+            return Resource(_with_lines(node, {}, (), self.declared.line), self.declared.file, setters, ())
         first = min(outline.lines.values(), default=1)
-        return Resource(_with_lines(node, outline.lines, (), first), self.workspace.shown(file), setters)
+        lines = tuple(self.workspace.text_or_nothing(file).split("\n"))
+        return Resource(_with_lines(node, outline.lines, (), first), self.workspace.shown(file), setters, lines)
 
     def value(self, aliases: Aliases, key: FieldPath) -> object:
         """The value that a chart sees for a key, None if there is none."""

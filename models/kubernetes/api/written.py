@@ -7,6 +7,7 @@ from collections.abc import Iterator, Mapping, Sequence
 from contextlib import suppress
 from types import MappingProxyType
 
+import attrs
 from attrs import Factory, evolve
 
 from clusterproof.data_classes import frozen
@@ -57,6 +58,8 @@ class WrittenObject:
     node: MapNode
     source: Source
     setters: Setters = Factory(dict)
+    template: tuple[str, ...] | None = attrs.field(default=None, eq=False, repr=False)
+    """The lines of its file if Helm has rendered it; empty if the template is not among the user's files."""
     is_stored: bool = False
     """Whether the object comes from a cluster."""
     made_by: str = ""

@@ -6,7 +6,7 @@ import json
 from collections.abc import Callable, Iterator
 from typing import Any
 
-from attrs import Factory, evolve
+from attrs import Factory, evolve, field
 
 from clusterproof.data_classes import frozen
 from clusterproof.models.kubernetes.api import Source
@@ -32,6 +32,8 @@ class Resource(ParsedDocument):
     """A document. If helm or kustomize rendered it, it has the lines of its template or base."""
 
     setters: Setters = Factory(dict)
+    template: tuple[str, ...] | None = field(default=None, repr=False)
+    """As in `WrittenObject`."""
 
     @classmethod
     def empty(cls, file: str, line: int = 1) -> Resource:
