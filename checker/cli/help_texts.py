@@ -42,8 +42,8 @@ also meet one outage and one container crash, unless you name events, or give th
 """
 
 STRICT = """\
---strict fails on warnings, on parts that were not read, on ignored fields that might change a
-verdict, and on some caveats, such as a pod that fits only on a new node; --explain CODE says
+--strict fails on warnings, unread parts, workloads with 0 replicas, ignored fields that might change
+a verdict, and some caveats, such as a pod that fits only on a new node; --explain CODE says
 whether a caveat counts. It fails on `may wait` only if you give your own nodes, and either there is
 only one, or every workload may wait for a lost node. It does not count notes, or the warnings about
 properties that leave out recovery, about a Secret that may have been renamed, and about the speed

@@ -28,6 +28,7 @@ class Exemption(Enum):
     NO_ROLLOUT = "No rollout is checked for {names}, because {why}."
     JOB = "Jobs and CronJobs are not checked for recovery: {names}."
     BARE_POD = "Recovery is not checked for {names}, because nothing replaces a pod that has no controller."
+    NO_PODS = "Recovery is not checked for {names}, because a workload with 0 replicas has no pods."
     UNKNOWN_KIND = "{names} may have pods, which are not checked, because the kind is unknown."
     UNKNOWN_OWNER = "The steps of {names} are not searched, because the input does not have the template of the pods."
     MAY_WAIT = "The pods of {names} may wait until a lost node returns, like those that read `may wait` in the table."
@@ -39,6 +40,7 @@ _NOT_CHECKED = {
     Exemption.NO_ROLLOUT: "the rollout of {names}",
     Exemption.JOB: "Jobs ({names})",
     Exemption.BARE_POD: "pods that nothing replaces ({names})",
+    Exemption.NO_PODS: "workloads with 0 replicas ({names})",
     Exemption.UNKNOWN_KIND: "any pods made by {names}",
 }
 """Their words on the first screen. A caveat, a warning or the list of what may wait tells the other exemptions."""

@@ -39,6 +39,7 @@ from clusterproof.checker.k8s.recovery.searches.long_searches import LongSearche
 from clusterproof.checker.k8s.recovery.searches.unsearched import simulated_result
 from clusterproof.checker.k8s.recovery.untraced_shortages import with_untraced_shortages
 from clusterproof.checker.k8s.recovery.usual_placement import usual_failures, with_unusual_placements
+from clusterproof.checker.reports.conclusion.withheld import unproved
 from clusterproof.checker.reports.terminal.progress import ProgressLine
 from clusterproof.checker.request.subject import Subject
 from clusterproof.checker.results.cell import EventCell
@@ -380,7 +381,9 @@ def _joined(
         line = OWN_TIMERS if plan.additions.has_further_events else DetailLine(OWN_TIMERS)
         result = attrs.evolve(result, assumptions=(*result.assumptions, line))
     cells = tuple(joined_cells(plan, (cell for each in found for cell in each.cells)))
-    properties = tuple(map(with_one_trace_for_each_cell, result.properties))
+    empty = {(CONVERGE, name) for name in plan.without_pods}  # no pod is left that could fail to come back
+    own = (unproved(one, "the workload has no pods") if one.key in empty else one for one in result.properties)
+    properties = tuple(map(with_one_trace_for_each_cell, own))
     return attrs.evolve(result, properties=properties, cells=cells)
 
 

@@ -43,7 +43,7 @@ _LEGEND = {
     SEE_ERROR: "The workload has an error that the search does not cover, so nothing is proved about it.",
     "known": "A known finding is in the baseline or the earlier version, so it does not fail the run.",
     UNCHANGED: "The change does not affect the recovery of the workload, so it was not checked.",
-    NOT_ASKED: "The workload was not checked under this event. For example, a Job does not have to recover.",
+    NOT_ASKED: "The workload was not checked under this event. For example, it is a Job, or has 0 replicas.",
 }
 
 

@@ -80,6 +80,8 @@ class _Owners:
             return self._without_a_row(entry, {entry.about}, AnsweredBy.SELECTION)
         if kind in UNASKED_KINDS:
             return attrs.evolve(entry, answer=Exemption.BARE_POD if kind == "Pod" else Exemption.JOB)
+        if entry.about in self._without_pods:
+            return attrs.evolve(entry, answer=Exemption.NO_PODS)
         if effects.loses_a_worker and has_one_node(self.plan) and not named_only_node(self.plan):
             return attrs.evolve(entry, answer=Exemption.ONLY_NODE)
         if (entry.about, entry.event) in self._cells:
@@ -137,6 +139,10 @@ class _Owners:
         """For each workload, those that need it, as through a webhook, and are not scaled down to no pods."""
         needs = needs_in(self.plan.whole, self.plan.load().scope)
         return grouped((server, name) for name in needs if self.shrinking.get(name) != 0 for server in needs[name])
+
+    @cached_property
+    def _without_pods(self) -> set[str]:
+        return self.plan.without_pods
 
     @cached_property
     def _cells(self) -> set[CellKey]:
