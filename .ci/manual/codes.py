@@ -5,9 +5,10 @@ from __future__ import annotations
 from textwrap import fill
 
 from clusterproof.checker.k8s.drill.reference.entries import entries
+from clusterproof.checker.k8s.drill.rules.table import OF_A_CHANGE
 from clusterproof.checker.k8s.mistakes.notes import Severity
 from clusterproof.checker.k8s.mistakes.rule import rules_in
-from clusterproof.checker.k8s.mistakes.rules import changes, losses, lost_services
+from clusterproof.checker.k8s.mistakes.rules import lost_services
 from clusterproof.checker.k8s.mistakes.rules.table import OF_ONE_VERSION
 from clusterproof.checker.reports.conclusion.reason import Reason
 from clusterproof.checker.results.codes import CODES_OF_CHECKS, CODES_OF_REPORTS
@@ -38,12 +39,11 @@ def only_in_checks() -> None:
 
 
 def mistakes_in_checks() -> None:
-    """Print the codes that `mistakes_in` and `with_mistakes_of_change` look for."""
+    """Print the codes that a check looks for, by itself or through the drill of a change."""
     always = (*OF_ONE_VERSION, *rules_in(lost_services))
-    of_changes = (changes.refused_update, changes.lost_name, *rules_in(losses), *rules_in(lost_services))
     rows = (
         (when, ", ".join(f"[{name}](#{name})" for name in sorted(rule.name for rule in rules)))
-        for when, rules in (("always", always), ("with `--from`, in the change", of_changes))
+        for when, rules in (("always", always), ("with `--from`, in the change", OF_A_CHANGE))
     )
     table(("when", "codes"), rows)
 

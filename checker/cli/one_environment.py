@@ -103,7 +103,8 @@ class Prover:
         selected = self._selected(whole, turn)
         subject, unchanged = earlier.changed_part(selected, whole, expected.accepted)
         breakage = comparison.breakage(name, options, progress, _rows_of(selected) if options.workload else None)
-        subject = attrs.evolve(subject, mistakes=subject.mistakes and tuple(map(breakage.sharpened, subject.mistakes)))
+        mistakes = subject.mistakes and tuple(each for each in subject.mistakes if not breakage.explains(each))
+        subject = attrs.evolve(subject, mistakes=mistakes)
         return _Prepared(subject, expected, _named_rows(turn, whole), earlier, unchanged, breakage)
 
     def _selected(self, subject: Subject, turn: Turn) -> Subject:

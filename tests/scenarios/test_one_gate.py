@@ -23,6 +23,7 @@ from support.kubernetes.builder import (
     said,
     service,
     thing,
+    with_metadata,
 )
 from support.kubernetes.changes import mounting, workload
 
@@ -34,6 +35,7 @@ pytestmark = pytest.mark.usefixtures("in_empty_folder")
 Objects = list[Object]
 
 WEB, SERVICE, NEW_IMAGE = workload(), service(), {"image": "main:2"}
+FRONT = service("front", {"app": "web"})
 RELABELLED = [workload(labels={"tier": "a"}), service("web", {"app": "web", "tier": "a"})]
 READER = workload(container={"envFrom": [{"configMapRef": {"name": "env"}}]})
 DEAF = {"readinessProbe": {"httpGet": {"port": "nowhere"}}}
@@ -51,6 +53,7 @@ BROKEN: dict[str, tuple[Objects, Objects, str]] = {
     "misspelt backend": ([WEB, SERVICE, ingress("web")], [WEB, SERVICE, ingress("wbe")], "lost-name"),
     "idle budget": ([WEB], [WEB, budget("web", {"app": "wbe"}, maxUnavailable=1)], "idle-budget"),
     "wrong selector": ([WEB, SERVICE], [WEB, service("web", {"app": "wbe"})], "wrong-selector"),
+    "wrong selector under another name": ([WEB, FRONT], [WEB, service("front", {"app": "wbe"})], "wrong-selector"),
     "new workload that never answers": ([WEB], [WEB, workload("cart", DEAF), service("cart")], "never-answers"),
     "old flaw in a new rollout": (
         [workload(**SURGING), SERVICE, FULL],
@@ -123,11 +126,12 @@ def test_every_output_has_the_harm() -> None:
     """It stands once in each, although every cell is PROVED."""
     files = {name: Path(f"out.{name}") for name in ("junit", "sarif", "html", "comment", "news")}
     ran = changed([WEB, SERVICE], RELABELLED, *(f"--{name}={file}" for name, file in files.items()))
-    (finding,), (alert,) = ran.data["findings"], json.loads(files["sarif"].read_text())["runs"][0]["results"]
+    (finding,), (alert, advice) = ran.data["findings"], json.loads(files["sarif"].read_text())["runs"][0]["results"]
 
     assert (ran.code, ran.data["conclusion"], {*ran.shown.values()}) == (1, "harmful-change", {"PROVED"})
     assert ran.out.startswith("FAILED: 1 of 1 affected workload has an error")
     assert (finding["name"], finding["object"], alert["level"]) == ("change", "Service/web", "error")
+    assert (advice["ruleId"], advice["level"]) == ("service-moves-first", "warning")
     assert ran.data["change"]["updated"] == ["Deployment/web", "Service/web"]
     assert len(ET.parse(files["junit"]).findall(".//failure")) == 1
     for text in (ran.out, files["comment"].read_text(), run_command("comment", "--check=out.news").out):
@@ -140,8 +144,44 @@ def test_a_raised_mistake_fails_in_the_json() -> None:
     """Alone, the new version only warns of it."""
     old, new, _ = BROKEN["idle budget"]
 
-    assert [each["effect"] for each in changed(old, new).data["mistakes"]] == ["fails"]
+    assert [each["name"] for each in changed(old, new).data["findings"]] == ["idle-budget"]
     assert run_on("prove --event=rollout", *new).code == 0
+
+
+def database(name: str) -> Objects:
+    """Return a workload with its Service and its claim, whose container keeps its name."""
+    return [workload(name, {"name": "db"}, pod=mounts(f"{name}-data"), **SINGLE), service(name), claim(f"{name}-data")]
+
+
+DB, SETTINGS = database("db"), thing("ConfigMap", "env")
+MISREADER = workload(container={"envFrom": [{"configMapRef": {"name": "evn"}}]})
+ASKED: dict[str, tuple[Objects, Objects, str, str]] = {
+    "moved": (DB, [with_metadata(each, namespace="shop") for each in DB], "lost-data", "Claim/db-data"),
+    "renamed": (DB, database("store"), "lost-data", "Claim/db-data"),
+    "misspelt": ([READER, SETTINGS], [MISREADER, SETTINGS], "lost-name", "ConfigMap/evn"),
+    "no pods": ([WEB, SERVICE], [workload(replicas=0), SERVICE], "lost-pods", "Service web"),
+}
+
+
+@pytest.mark.slow
+@pytest.mark.parametrize("name", ASKED)
+def test_a_question_of_the_drill_is_a_warning(name: str) -> None:
+    """It stands once, names what is lost, reaches the comment, and counts for --strict unless it is accepted."""
+    old, new, code, lost = ASKED[name]
+    ran = changed(old, new, "--news=news.json")
+
+    assert f"question[{code}]" in changed(old, new, command="drill").out
+    assert (ran.code, ran.diagnostics, "no new outage" in ran.screen) == (0, [("warning", code)], False)
+    assert all(lost in text for text in (ran.screen, run_command("comment", "--check=news.json").out))
+    assert f"such as: {ran.data['diagnostics'][0]['title']}" in changed(old, new, "--strict").screen
+    assert changed(old, new, f"--accept={code}").diagnostics == changed(new, new).diagnostics == []
+
+
+@pytest.mark.slow
+def test_a_namespace_that_is_only_spelt_out_loses_nothing() -> None:
+    """Either -n says so, or the workload has no data."""
+    assert changed(*ASKED["moved"][:2], "-n", "shop").diagnostics == []
+    assert changed([WEB], [with_metadata(WEB, namespace="shop")]).diagnostics == []
 
 
 @pytest.mark.slow
@@ -153,6 +193,7 @@ def test_a_raised_mistake_fails_in_the_json() -> None:
         ("new selector", "web:change<=1s", 1),
         ("new selector", "web:rollout", 1),
         ("idle budget", "idle-budget", 0),
+        ("wrong selector under another name", "wrong-selector", 0),
         ("deleted ConfigMap", "web:lost-name", 0),
         ("old flaw in a new rollout", "web:rollout", 0),
         ("old flaw in a new rollout", "pod-refused", 0),

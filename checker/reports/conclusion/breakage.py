@@ -1,4 +1,4 @@
-"""What the drill of a change adds to a check: the harm that needs no fault, unless the check has reported it."""
+"""What the drill of a change adds to a check: its notes, and harm that needs no fault, unless the check has them."""
 
 from __future__ import annotations
 
@@ -14,7 +14,7 @@ from clusterproof.checker.reports.diagnostics.diagnostic import Diagnostic, Flaw
 from clusterproof.checker.results.mistake import Consequence, Mistake
 from clusterproof.data_classes import frozen
 
-_ROLLOUT = "rollout"
+_ROLLOUT, _LOST_NAME = "rollout", "lost-name"
 
 
 @frozen(kw_only=True)
@@ -22,8 +22,8 @@ class Break:
     """One thing that the drill says of a change."""
 
     diagnostic: Diagnostic
-    answers: Sequence[Answer] = ()
-    """Its findings or missing answers. A warning has none."""
+    answers: Sequence[Answer]
+    """Its findings, its missing answers, or its warning."""
     workloads: Sequence[str] = ()
     """Those that it strikes."""
 
@@ -31,6 +31,16 @@ class Break:
     def fails(self) -> bool:
         """Whether it fails the run."""
         return any(each.fails for each in self.answers)
+
+    @property
+    def warns(self) -> bool:
+        """Whether it fails the run only with --strict."""
+        return any(each.state == "warning" for each in self.answers)
+
+    @property
+    def keys(self) -> list[FlawKey]:
+        """Its flaws, also under the names of the Services that they strike."""
+        return [*self.diagnostic.keys, *(FlawKey((self.diagnostic.code,), (each.about,)) for each in self.answers)]
 
 
 @frozen(kw_only=True)
@@ -55,18 +65,21 @@ class Breakage:
     @property
     def diagnostics(self) -> list[Diagnostic]:
         """Its errors and warnings. What is accepted has none."""
-        return [each.diagnostic for each in self.breaks if each.fails or not each.answers]
+        return [each.diagnostic for each in self.breaks if each.fails or each.warns]
 
     def about(self, workloads: Collection[str]) -> Breakage:
         """The part that strikes some workloads."""
         return evolve(self, breaks=[e for e in self.breaks if any(name in workloads for name in e.workloads)])
 
-    def sharpened(self, mistake: Mistake) -> Mistake:
-        """A mistake of a check. One that only warns in a single version fails if the drill fails the change for it."""
-        own = (each for each in self.breaks if each.diagnostic.code == mistake.code and each.fails)
-        fails = any(key.objects == mistake.objects[: len(key.objects)] for each in own for key in each.diagnostic.keys)
-        is_raised = fails and mistake.consequence is Consequence.WARNS
-        return evolve(mistake, consequence=Consequence.FAILS, is_for_authors=False) if is_raised else mistake
+    def explains(self, mistake: Mistake) -> bool:
+        """Whether a failure of the change says more than a mistake that the new version shows by itself.
+
+        A mistake that fails yields only to a lost name, so that accepting something else cannot hide it.
+        """
+        own = FlawKey((mistake.code,), mistake.objects)
+        is_certain = mistake.consequence is Consequence.FAILS
+        others = (e for e in self.breaks if not e.warns and (not is_certain or e.diagnostic.code == _LOST_NAME))
+        return any(own.matches(key) for each in others for key in each.keys)
 
     def beside(self, judgement: JudgedResult, diagnostics: Sequence[Diagnostic], gaps: Sequence[Gap]) -> Breakage:
         """What is left to say after a check.
@@ -84,7 +97,7 @@ class Breakage:
             keys, others = found.diagnostic.keys, errors if found.fails else said
             if keys and all(any(key.matches(other) for other in others) for key in keys):
                 return True
-            only_hangs = bool(found.answers) and all(each.is_stuck for each in found.answers)
+            only_hangs = all(each.is_stuck for each in found.answers)
             return only_hangs and bool(found.workloads) and hanging.issuperset(found.workloads)
 
         failing = {each.text for each in gaps if each.fails}

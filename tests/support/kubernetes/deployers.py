@@ -2,10 +2,12 @@
 
 from support.kubernetes.builder import Object, read, thing, with_metadata
 
+from clusterproof.checker.k8s.drill.rules.table import ALL_RULES
 from clusterproof.checker.k8s.mistakes.changes.comparison import compare
 from clusterproof.checker.k8s.mistakes.changes.version import Version
-from clusterproof.checker.k8s.mistakes.of_change import with_mistakes_of_change
 from clusterproof.checker.k8s.mistakes.of_manifests import mistakes_in
+from clusterproof.checker.k8s.mistakes.rule import ManifestFacts
+from clusterproof.checker.k8s.mistakes.unread import unread_in
 from clusterproof.checker.repository.deployed import Deployed
 from clusterproof.checker.repository.gitops.ignored_fields import without_ignored_replicas
 from clusterproof.checker.repository.units import CHART, FILES, Rendered, Unit
@@ -35,9 +37,12 @@ def version(kind: str, *units: list[Object], **spec: object) -> Version:
 
 
 def effect(new: Version, old: Version | None = None, code: str = "created-too-late") -> str:
-    """Return what the mistakes with a code do to a check."""
+    """Return what the mistakes with a code do to a check, of one version or of a change."""
     topology = managed_topology()
-    found = mistakes_in(Inputs(applied=(new.manifests,), topology=topology, folders=(new.folders["."],)), Request())
     if old is not None:
-        found = with_mistakes_of_change(found, compare(old, new, topology.kubernetes_version, lambda: old), Request())
+        change = compare(old, new, topology.kubernetes_version, lambda: old)
+        facts = ManifestFacts(manifests=change.after, coverage=unread_in(change.after, []), change=change)
+        if notes := ALL_RULES[code].notes(facts):  # type: ignore[arg-type]  # these rules need no simulation
+            return ", ".join("fails" if each.is_failure else "warns" for each in notes)
+    found = mistakes_in(Inputs(applied=(new.manifests,), topology=topology, folders=(new.folders["."],)), Request())
     return ", ".join(each.consequence.value for each in found if each.code == code)

@@ -1,4 +1,4 @@
-"""Hands all that fails `drill --from --fail-on breakage` to a check."""
+"""Hands to a check all that fails `drill --from --fail-on breakage`, and the new notes about the change itself."""
 
 import shlex
 from collections.abc import Iterator, Sequence
@@ -16,23 +16,18 @@ from clusterproof.checker.k8s.drill.model.outcome import FOREVER
 from clusterproof.checker.k8s.drill.report.diagnostics import diagnostics_of
 from clusterproof.checker.k8s.drill.report.note_diagnostics import note_diagnostic
 from clusterproof.checker.k8s.drill.report.notes import note_answer
-from clusterproof.checker.k8s.drill.rules import changes
+from clusterproof.checker.k8s.drill.rules.table import OF_A_CHANGE
 from clusterproof.checker.k8s.events.catalogue import CHANGE
 from clusterproof.checker.k8s.mistakes.describing import Describer
-from clusterproof.checker.k8s.mistakes.notes import Severity
-from clusterproof.checker.k8s.mistakes.rule import rules_in
 from clusterproof.checker.k8s.mistakes.rules.changes import lost_name
 from clusterproof.checker.reports.conclusion.answers import Answer, alerts
 from clusterproof.checker.reports.conclusion.breakage import Break, Breakage
 from clusterproof.checker.reports.conclusion.reason import Reason
-from clusterproof.checker.reports.diagnostics.diagnostic import Diagnostic, Level
+from clusterproof.checker.reports.diagnostics.diagnostic import Diagnostic, FlawKey, Level
 from clusterproof.checker.reports.diagnostics.news import no_answer
 from clusterproof.event_names import shown_event
 from clusterproof.groups import grouped
 from clusterproof.models.kubernetes.api.manifests import is_workload
-
-_EXPLAINING = {each.name for each in rules_in(changes) if each.severity is Severity.WARNING}
-"""The warnings that say how to split a change. A check has no such rules."""
 
 
 def breakage_of(environment: str, found: ChangeResult, scope: Scope) -> Breakage:
@@ -45,13 +40,13 @@ def breakage_of(environment: str, found: ChangeResult, scope: Scope) -> Breakage
     cells = [*_of_cells(found, [each for each in wanted if each.key not in told])]
     notes = [_with_lost_routes(each, cells) for each in notes]
     lacking = {name for e in notes if e.fails and e.diagnostic.code == lost_name.name for name in e.workloads}
-    cells = [each for each in cells if not _follows_from(lacking, each)]
+    cells = [each for each in cells if not (_follows_from(lacking, each) or _has_its_cause_in(notes, each))]
     is_played = any(each.name == CHANGE.name and each.state in ("holds", "known") for each in answers)
     return Breakage(
         breaks=[*notes, *cells],
         gaps=[each for each in result.gaps if each.fails],
         unread=touched_unread(Review(results={environment: found}, scope=scope)),
-        is_harmless=is_played and not wanted,
+        is_harmless=is_played and not (wanted or notes),
         data=changed_objects(found),
     )
 
@@ -71,18 +66,35 @@ def _follows_from(lacking: AbstractSet[str], found: Break) -> bool:
     return never_ends and bool(found.workloads) and lacking >= {*found.workloads}
 
 
+def _has_its_cause_in(notes: Sequence[Break], outage: Break) -> bool:
+    """Whether a note that fails or is accepted is about the same flaw. A flaw that a note only fears does not count."""
+    causes = [FlawKey((e.diagnostic.code,), key.objects) for e in notes if not e.warns for key in e.diagnostic.keys]
+    keys = outage.diagnostic.keys
+    return bool(keys) and all(any(map(key.matches, causes)) for key in keys)
+
+
 def _needs_a_fault(answer: Answer) -> bool:
     return bool(answer.event) and answer.name != CHANGE.name
 
 
 def _of_notes(found: ChangeResult, answers: Sequence[Answer]) -> Iterator[Break]:
+    """A question only warns, because its answer may be harmless: the old files may have been applied with -n."""
     by_key, describer = {each.key: each for each in answers}, Describer(found.change.after, found.change.before)
+    comparing = {each.name for each in OF_A_CHANGE}
     for note in found.result.notes:
-        answer = by_key.get(note_answer(note).key)
-        if answer or (note.rule in _EXPLAINING and not note.accepted):
-            own = [attrs.evolve(answer, reason=Reason.MISTAKE, codes=(note.rule,))] if answer else []
-            diagnostic = note_diagnostic([note], found.result)
-            yield Break(diagnostic=diagnostic, answers=own, workloads=describer.workloads(note))
+        answer = note_answer(note)
+        if answer.key in by_key:
+            answer = attrs.evolve(by_key[answer.key], reason=Reason.MISTAKE)
+        elif note.rule not in comparing or note not in found.notes:
+            continue
+        elif not note.accepted:
+            answer = attrs.evolve(answer, state="warning")
+        diagnostic = note_diagnostic([note], found.result)
+        yield Break(
+            diagnostic=diagnostic if answer.fails else attrs.evolve(diagnostic, level=Level.WARNING),
+            answers=[attrs.evolve(answer, codes=(note.rule,))],
+            workloads=describer.workloads(note),
+        )
 
 
 def _of_cells(found: ChangeResult, answers: Sequence[Answer]) -> Iterator[Break]:

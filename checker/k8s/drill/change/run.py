@@ -29,7 +29,7 @@ from clusterproof.checker.k8s.drill.report.notes import note_answer
 from clusterproof.checker.k8s.drill.result import DrillResult
 from clusterproof.checker.k8s.drill.rules.events import drain_pace, known_image_risks, services_without_budget
 from clusterproof.checker.k8s.drill.rules.invented import disk_kind
-from clusterproof.checker.k8s.drill.rules.table import notes_of_change
+from clusterproof.checker.k8s.drill.rules.table import OF_A_CHANGE
 from clusterproof.checker.k8s.drill.run import DrillPlan
 from clusterproof.checker.k8s.drill.simulate.parallel import Runner
 from clusterproof.checker.k8s.events.catalogue import CHANGE, EVENTS
@@ -38,6 +38,7 @@ from clusterproof.checker.k8s.mistakes.changes.deployer_names import lost_by_dep
 from clusterproof.checker.k8s.mistakes.changes.lost_names import LostName, lost_names
 from clusterproof.checker.k8s.mistakes.notes import Note
 from clusterproof.checker.k8s.mistakes.rules.changes import lost_name, refused_update
+from clusterproof.checker.k8s.mistakes.rules.lost_services import never_answers, wrong_selector
 from clusterproof.checker.reports.conclusion.acceptance import expired, with_accepted
 from clusterproof.checker.reports.conclusion.answers import Answer, findings
 from clusterproof.checker.request.inputs import Inputs
@@ -201,7 +202,9 @@ class ChangePlan:
             for each in since_version(ordinary, earlier, plan.facts.accepted)
             if each.about not in stopped and (each.name != ROLLOUT or ROLLOUT in (self.named_events or [ROLLOUT]))
         ]
-        own = notes_of_change(attrs.evolve(plan.facts, change=self.change, lost=self.lost, rows=rows))
+        facts = attrs.evolve(plan.facts, change=self.change, lost=self.lost, rows=rows)
+        diagnosed = {row.name for row in ordinary.all_rows if row.broken and row.name in stopped}
+        own = [note for rule in OF_A_CHANGE for note in rule.notes(facts) if not _repeats_an_outage(note, diagnosed)]
         explained = {(each.objects[0], each.objects[1].name) for each in own if each.rule == "lost-name"}
         repeated = {(each.rule, each.objects) for each in own}
         notes = [
@@ -325,6 +328,11 @@ def _with_cause(answer: Answer, ordinary: DrillResult) -> Answer:
     text = f"{answer.text}; {found.text}" if is_explained else answer.text
     placed = attrs.evolve(answer, file=found.file, line=found.line, change_has_place=found.change_has_place)
     return attrs.evolve(placed, text=text, change=found.change, help=found.help)
+
+
+def _repeats_an_outage(note: Note, diagnosed: Collection[str]) -> bool:
+    """Whether a note is about a lost Service whose outage names the cause already, and has a fix."""
+    return note.rule in (wrong_selector.name, never_answers.name) and str(note.objects[0]) in diagnosed
 
 
 def _is_resolved(note: Note, explained: Collection[tuple[Ref, str]], after: Manifests) -> bool:

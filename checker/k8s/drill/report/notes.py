@@ -9,7 +9,7 @@ from attrs import evolve
 
 from clusterproof.checker.k8s.drill.model.story import Reason
 from clusterproof.checker.k8s.drill.report.story import reason_text
-from clusterproof.checker.k8s.drill.rules.table import RULES
+from clusterproof.checker.k8s.drill.rules.table import ALL_RULES
 from clusterproof.checker.k8s.events.catalogue import Event
 from clusterproof.checker.k8s.mistakes.notes import Note, Severity
 from clusterproof.checker.k8s.mistakes.wording import filled
@@ -43,19 +43,21 @@ def with_namespaces(notes: Iterable[Note], namesakes: Counter[tuple[str, str]]) 
 
 def says(*notes: Note) -> str:
     """What one note says, or a group from `joined`."""
-    return filled(RULES[notes[0].rule].says, [*map(_in_words, notes)])
+    return filled(ALL_RULES[notes[0].rule].says, [*map(_in_words, notes)])
 
 
 def fix(*notes: Note) -> str:
     """What to do about one note, or about a group from `joined`; empty if the rule proposes nothing."""
-    return filled(RULES[notes[0].rule].fix, [*map(_in_words, notes)])
+    return filled(ALL_RULES[notes[0].rule].fix, [*map(_in_words, notes)])
 
 
 def sentences(*notes: Note) -> str:
     """The severity, the place, the text and the fix of one note or a group."""
     first = notes[0]
     label = (
-        "" if RULES[first.rule].comes_first else f"{_LABELS.get(first.severity, first.severity.value.capitalize())}: "
+        ""
+        if ALL_RULES[first.rule].comes_first
+        else f"{_LABELS.get(first.severity, first.severity.value.capitalize())}: "
     )
     place = printable(f"{first.source}: ") if first.source and first.severity in _STATES else ""
     return f"{label}{place}{says(*notes)} {fix(*notes)}".rstrip()
@@ -74,7 +76,7 @@ def _in_words(note: Note) -> Note:
 
 def note_answer(note: Note) -> Answer:
     """A note as an answer, for `--accept`, baselines, SARIF and JUnit. Only an error is a finding."""
-    rule, source = RULES[note.rule], note.source
+    rule, source = ALL_RULES[note.rule], note.source
     file, line = in_repository(source.file, source.line) if source else ("", 0)
     return Answer(
         name=note.rule,

@@ -17,7 +17,7 @@ from clusterproof.checker.k8s.drill.report.notes import joined
 from clusterproof.checker.k8s.drill.report.story import reason_text
 from clusterproof.checker.k8s.drill.report.words import short_names
 from clusterproof.checker.k8s.drill.result import DrillResult
-from clusterproof.checker.k8s.drill.rules.table import RULES
+from clusterproof.checker.k8s.drill.rules.table import ALL_RULES
 from clusterproof.checker.k8s.mistakes.notes import Note, Severity
 from clusterproof.checker.k8s.mistakes.wording import some_names
 from clusterproof.checker.reports.conclusion.answers import all_findings, findings
@@ -51,9 +51,9 @@ def entries_of(result: DrillResult, about: Collection[str] = ()) -> list[Entry]:
     broken = [each for each in outages if _leads(each.findings[0])]
     major = [each for each in outages if each not in broken and not each.is_brief]
     notes = [each for each in notes_on(result, about) if each.severity in LEVELS and not each.accepted]
-    now = [each for each in notes if RULES[each.rule].comes_first and each.severity is not Severity.QUESTION]
-    mistakes = [each for each in notes if each.is_failure and not RULES[each.rule].comes_first]
-    warnings = [each for each in notes if each.severity is Severity.WARNING and not RULES[each.rule].comes_first]
+    now = [each for each in notes if ALL_RULES[each.rule].comes_first and each.severity is not Severity.QUESTION]
+    mistakes = [each for each in notes if each.is_failure and not ALL_RULES[each.rule].comes_first]
+    warnings = [each for each in notes if each.severity is Severity.WARNING and not ALL_RULES[each.rule].comes_first]
     questions = [each for each in notes if each.severity is Severity.QUESTION]
     feared = {name for row in rows if any(each.feared for each in row.outcomes.values()) for name in row.workloads}
     # The questions that decide cells come first.

@@ -1,6 +1,6 @@
 """The table of all rules."""
 
-from collections.abc import Mapping
+from collections.abc import Mapping, Sequence
 from typing import Any
 
 from clusterproof.checker.k8s.drill.rules import (
@@ -24,7 +24,7 @@ from clusterproof.checker.k8s.drill.rules.facts import Facts
 from clusterproof.checker.k8s.mistakes.notes import Note, Severity
 from clusterproof.checker.k8s.mistakes.rule import Rule, rules_in
 from clusterproof.checker.k8s.mistakes.rules import changes as refusals
-from clusterproof.checker.k8s.mistakes.rules import losses, order
+from clusterproof.checker.k8s.mistakes.rules import losses, lost_services, order
 from clusterproof.checker.k8s.mistakes.rules.table import OF_ONE_VERSION
 
 _MODULES = (
@@ -73,15 +73,13 @@ RULES: Mapping[str, Rule[Facts]] = {
     each.name: each for each in _in_order(*rules_in(refusals, losses), *OF_ONE_VERSION, *rules_in(*_MODULES))
 }
 """By name. Among notes of the same severity, those of earlier rules come first."""
+OF_A_CHANGE: Sequence[Rule[Facts]] = rules_in(refusals, losses, lost_services, changes, order)
+"""The rules that compare two versions. Only the drill runs them, also for `prove --from`."""
+ALL_RULES = {each.name: each for each in OF_A_CHANGE} | {**RULES}
+"""By name, with those whose codes belong to outages, and so have their entries there."""
 
 
 def notes_of(facts: Facts) -> list[Note]:
     """The notes of all rules, the most severe first."""
     notes = (note for each in RULES.values() for note in each.notes(facts))
     return sorted(notes, key=lambda note: [*Severity].index(note.severity))
-
-
-def notes_of_change(facts: Facts) -> list[Note]:
-    """The notes of the rules that compare two versions."""
-    comparing = rules_in(refusals, losses, changes, order)
-    return [note for each in RULES.values() if each in comparing for note in each.notes(facts)]

@@ -34,7 +34,9 @@ _NAMELESS = re.compile(r"(?:^|/)[:@]|[:/](?:$|@)")
 _WITHOUT_A_NAME = (Origin.NAME, Origin.DNS, Origin.WEBHOOK, Origin.REGISTRY, Origin.TRACES)
 """The dependencies for which no setting of the workload names the Service."""
 
-_NO_REFERENCE = re.compile(r"(?i)label|selector|^(?:metadata\.(?!annotations)|status\.)")
+_NO_REFERENCE = re.compile(
+    r"(?i)label|selector|^(?:metadata\.(?!annotations)|status\.)|(?:containers|volumes|mounts|ports)\.name$"
+)
 """The fields that repeat a name without needing its object."""
 
 

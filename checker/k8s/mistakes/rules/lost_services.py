@@ -1,15 +1,17 @@
 """Rules on Services that answered before a change, and cannot answer after it.
 
 The old version shows whose Service it is, so these need no workload of its name, and less is in doubt than for the
-rules in services.py, whose codes they have. The drill shows these flaws in the event `change`.
+rules in services.py, whose codes they have.
 
-A check fails if such a Service selects no running workload, or if no container has its port names. It only warns if the
-selector is gone, if the pods do not declare a port number, or if an operator, a webhook or an unread part may supply
-what is missing. A workload that is scaled to zero passes, and so does a Service that becomes an ExternalName.
+A change fails if such a Service selects no running workload, or if no container has its port names. It only warns if
+the selector is gone, if the pods do not declare a port number, or if an operator, a webhook or an unread part may
+supply what is missing. A workload that is scaled to zero is a question. A Service that becomes an ExternalName passes.
 """
 
 from collections.abc import Collection, Iterator, Sequence
 from functools import cached_property, partial
+
+from attrs import evolve
 
 from clusterproof.checker.k8s.cluster.facts.applications import runs_permanently
 from clusterproof.checker.k8s.cluster.facts.ports import PortGuess, is_side_port
@@ -19,8 +21,7 @@ from clusterproof.checker.k8s.cluster.workload_index import WorkloadIndex
 from clusterproof.checker.k8s.mistakes.changes.comparison import Change
 from clusterproof.checker.k8s.mistakes.notes import Basis, Note, note_on
 from clusterproof.checker.k8s.mistakes.rule import ManifestFacts, mistake
-from clusterproof.checker.k8s.mistakes.rules import services
-from clusterproof.checker.k8s.mistakes.rules.ports import declared_by, undeclared_in
+from clusterproof.checker.k8s.mistakes.rules import ports, services
 from clusterproof.checker.results.codes import CODES
 from clusterproof.data_classes import frozen
 from clusterproof.models.kubernetes.api import Labels, Manifests, Service
@@ -119,6 +120,11 @@ def _served(facts: ManifestFacts) -> Iterator[_Served]:
             yield _Served(change, before, after, old, new, earlier)
 
 
+def switched_off(facts: ManifestFacts) -> list[Service]:
+    """The Services that have no pod left, because the change scales their workloads to zero."""
+    return [each.new for each in _served(facts) if each.is_switched_off and not each.after.behind(each.new)]
+
+
 _NO_POD = "{0:kind} selected the pods of {earlier:kind}, but after this change no running workload has {wanted}"
 
 
@@ -140,7 +146,7 @@ def wrong_selector(facts: ManifestFacts) -> Iterator[Note]:
             continue
         is_open = _may_get_known_pods(each) or _may_get_unknown_pods(each, facts)
         earlier = tuple(map(Ref.to, each.earlier))
-        yield note_on(
+        note = note_on(
             Ref.to(service),
             source=each.change.new.objects[Ref.to(service)].written.place("spec.selector"),
             case="none" if not service.selector else "open" if is_open else "",
@@ -148,6 +154,7 @@ def wrong_selector(facts: ManifestFacts) -> Iterator[Note]:
             removed=() if each.staying else earlier,
             wanted=",".join(f"{key}={value}" for key, value in (service.selector or {}).items()),
         )
+        yield evolve(note, only_warns=bool(note.case))
 
 
 def _may_get_known_pods(served: _Served) -> bool:
@@ -229,10 +236,11 @@ def never_answers(facts: ManifestFacts) -> Iterator[Note]:
         running = {port.name for pod in ready_pods(each.new, facts.manifests.status.pods) for port in pod.ports}
         if names and running.isdisjoint(names):
             case = "open" if _may_lead_to_sidecar(each, behind, names) else ""
-            yield note(case=case, workloads=tuple(map(Ref.to, behind)), names=names)
+            yield evolve(note(case=case, workloads=tuple(map(Ref.to, behind)), names=names), only_warns=bool(case))
         elif ref in after and ref not in before:
             workload, number = after[ref]
-            yield note(case="number", workload=Ref.to(workload), number=number, declared=declared_by(workload))
+            found = note(case="number", workload=Ref.to(workload), number=number, declared=ports.declared_by(workload))
+            yield evolve(found, only_warns=True, feared=ports.other_port.name)
 
 
 def _missing_names(service: Service, behind: Sequence[Workload]) -> tuple[int | str | None, ...]:
@@ -244,7 +252,7 @@ def _missing_names(service: Service, behind: Sequence[Workload]) -> tuple[int | 
 
 def _other_numbers(manifests: Manifests) -> dict[Ref, tuple[Workload, int]]:
     """The Services that lead to none of the ports that a workload declares, each with one of its own numbers."""
-    found = undeclared_in(manifests, PortGuess.MISMATCH)
+    found = ports.undeclared_in(manifests, PortGuess.MISMATCH)
     return {Ref.to(each.service): (one, each.port) for one, each in found if each.service.cluster_ip != "None"}
 
 

@@ -123,7 +123,8 @@ COMPARISONS = {
         0,
         "Does something else create",
     ),
-    "a Service is left without pods": ([WEB, SERVICE], [SERVICE], 0, "Service/web no longer selects"),
+    "a Service is left without pods": ([WEB, SERVICE], [SERVICE], 1, "remove the Service, too"),
+    "it is scaled to zero": ([WEB, SERVICE], [workload(replicas=0), SERVICE], 0, "Service/web no longer selects"),
     "a host goes": ([WEB, SERVICE, ingress()], [WEB, SERVICE], 0, "No route is left for shop.example.com"),
     "a claim is renamed": ([mounting("a"), claim("a")], [mounting("b"), claim("b")], 1, "deleted with its data"),
     "the old one stays": ([mounting("a"), claim("a")], [mounting("b"), claim("a"), claim("b")], 1, "left behind"),
@@ -153,7 +154,12 @@ COMPARISONS = {
         1,
         "left behind",
     ),
-    "it may be renamed": ([database("db")], [database("shop-db")], 0, "Does shop-db replace StatefulSet/db"),
+    "it may be renamed": (
+        [database("db")],
+        [database("shop-db")],
+        0,
+        "need the data in PersistentVolumeClaim/data-db-0",
+    ),
     "its namespace is spelt out": ([database("db")], with_metadata(database("db"), namespace="a"), 0, "to be in a."),
     "only the cluster names it": (with_metadata(WEB, namespace="a", uid="1"), [MOVED], 2, "spec.selector cannot"),
     "a called port goes": (

@@ -2,6 +2,8 @@
 
 from __future__ import annotations
 
+from typing import Any
+
 import pytest
 from support.kubernetes.builder import (
     Object,
@@ -18,12 +20,12 @@ from support.kubernetes.builder import (
     workload,
 )
 
+from clusterproof.checker.k8s.drill.rules.changes import lost_pods
 from clusterproof.checker.k8s.mistakes.changes.comparison import compare
 from clusterproof.checker.k8s.mistakes.changes.version import Version
-from clusterproof.checker.k8s.mistakes.of_change import with_mistakes_of_change
-from clusterproof.checker.k8s.mistakes.of_manifests import mistakes_in
-from clusterproof.checker.request.inputs import Inputs
-from clusterproof.checker.request.request import Request
+from clusterproof.checker.k8s.mistakes.rule import ManifestFacts, Rule, rules_in
+from clusterproof.checker.k8s.mistakes.rules import losses, lost_services
+from clusterproof.checker.k8s.mistakes.unread import unread_in
 from clusterproof.models.kubernetes.manifests.managed_cluster import managed_topology
 
 PORTS = {"ports": [{"name": "http", "containerPort": 80}, {"name": "metrics", "containerPort": 90}]}
@@ -44,8 +46,9 @@ def found(before: list[Object], after: list[Object]) -> str:
     """Return the effects and codes of the mistakes after a change."""
     old, new, topology = Version(manifests=read(*before)), Version(manifests=read(*after)), managed_topology()
     change = compare(old, new, topology.kubernetes_version, lambda: old)
-    own = mistakes_in(Inputs(applied=(new.manifests,), topology=topology), Request())
-    return ", ".join(f"{e.consequence.value} {e.code}" for e in with_mistakes_of_change(own, change, Request()))
+    facts = ManifestFacts(manifests=change.after, coverage=unread_in(change.after, []), change=change)
+    rules: list[Rule[Any]] = [*rules_in(lost_services, losses), lost_pods]
+    return ", ".join(f"{'fails' if e.is_failure else 'warns'} {e.rule}" for rule in rules for e in rule.notes(facts))
 
 
 AFTER: dict[str, tuple[list[Object], str]] = {
@@ -62,9 +65,9 @@ AFTER: dict[str, tuple[list[Object], str]] = {
     "both removed": ([workload("cart")], ""),
     "renamed with other labels": ([workload("shop"), front()], FAILS),
     "renamed with the same labels": ([workload("shop", selector={"app": "web"}), front()], ""),
-    "scaled to zero": ([workload(replicas=0), front()], ""),
-    "a StatefulSet without replicas": ([workload(kind="StatefulSet", replicas=0), front()], ""),
-    "paused at zero": ([WEB, PAUSED, front()], ""),
+    "scaled to zero": ([workload(replicas=0), front()], "warns lost-pods"),
+    "a StatefulSet without replicas": ([workload(kind="StatefulSet", replicas=0), front()], "warns lost-pods"),
+    "paused at zero": ([WEB, PAUSED, front()], "warns lost-pods"),
     "idle until there is demand": ([WEB, scaled_object(), front(app="wbe")], FAILS),
     "switched to a stopped workload": ([WEB, workload("green", replicas=0), front(app="green")], FAILS),
     "switched to a running workload": ([WEB, workload("green"), front(app="green")], ""),
@@ -77,7 +80,7 @@ AFTER: dict[str, tuple[list[Object], str]] = {
     "no selector": ([WEB, thing("Service", "front", spec={"ports": [{"port": 80}]})], WARNS),
     "a misspelt port beside an operator": ([WEB, front("htpp"), FARM], "fails never-answers"),
     "only the metrics answer": ([WEB, front("htpp", "metrics")], "fails never-answers"),
-    "one of two ports answers": ([WEB, front("http", "grpc")], "warns never-answers"),
+    "one of two ports answers": ([WEB, front("http", "grpc")], ""),
     "the port of a sidecar": ([MESHED, front("proxy")], "warns never-answers"),
     "an undeclared number": ([WEB, front(81)], "warns never-answers"),
     "the name of the same port": ([WEB, front("http")], ""),
@@ -94,7 +97,7 @@ def test_a_service_that_answered(name: str) -> None:
 
 def test_a_service_that_did_not_answer_fails_nothing() -> None:
     """The change is not to blame."""
-    assert found([WEB, front(app="a")], [WEB, front(app="b")]) == WARNS
+    assert found([WEB, front(app="a")], [WEB, front(app="b")]) == ""
     assert found([workload(replicas=0), front()], [front()]) == ""
 
 
@@ -114,11 +117,11 @@ def with_settings(value: str) -> list[Object]:
 @pytest.mark.parametrize(
     ("code", "before", "after"),
     [
-        ("lost-data", [workload(pod=mounts("a")), claim("a")], [workload(pod=mounts("b")), claim("b")]),
-        ("lost-host", [WEB, service(), ingress()], [WEB, service()]),
-        ("no-restart", with_settings("a"), with_settings("b")),
+        ("fails lost-data", [workload(pod=mounts("a")), claim("a")], [workload(pod=mounts("b")), claim("b")]),
+        ("warns lost-host", [WEB, service(), ingress()], [WEB, service()]),
+        ("warns no-restart", with_settings("a"), with_settings("b")),
     ],
 )
-def test_a_loss_warns(code: str, before: list[Object], after: list[Object]) -> None:
+def test_a_loss_is_found(code: str, before: list[Object], after: list[Object]) -> None:
     """The new version alone is sound."""
-    assert (found(before, after), found(after, after)) == (f"warns {code}", "")
+    assert (found(before, after), found(after, after)) == (code, "")
