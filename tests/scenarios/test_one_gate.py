@@ -159,7 +159,7 @@ ASKED: dict[str, tuple[Objects, Objects, str, str]] = {
     "moved": (DB, [with_metadata(each, namespace="shop") for each in DB], "lost-data", "Claim/db-data"),
     "renamed": (DB, database("store"), "lost-data", "Claim/db-data"),
     "misspelt": ([READER, SETTINGS], [MISREADER, SETTINGS], "lost-name", "ConfigMap/evn"),
-    "no pods": ([WEB, SERVICE], [workload(replicas=0), SERVICE], "lost-pods", "Service web"),
+    "no pods": ([WEB, SERVICE], [workload(replicas=0), SERVICE], "lost-pods", "web no longer selects"),
 }
 
 
@@ -173,7 +173,7 @@ def test_a_question_of_the_drill_is_a_warning(name: str) -> None:
     assert f"question[{code}]" in changed(old, new, command="drill").out
     assert (ran.code, ran.diagnostics, "no new outage" in ran.screen) == (0, [("warning", code)], False)
     assert all(lost in text for text in (ran.screen, run_command("comment", "--check=news.json").out))
-    assert f"such as: {ran.data['diagnostics'][0]['title']}" in changed(old, new, "--strict").screen
+    assert changed(old, new, "--strict").data["conclusion"] == "strict"
     assert changed(old, new, f"--accept={code}").diagnostics == changed(new, new).diagnostics == []
 
 

@@ -44,7 +44,7 @@ def breakage_of(environment: str, found: ChangeResult, scope: Scope) -> Breakage
     is_played = any(each.name == CHANGE.name and each.state in ("holds", "known") for each in answers)
     return Breakage(
         breaks=[*notes, *cells],
-        gaps=[each for each in result.gaps if each.fails],
+        gaps=[*(each for each in result.gaps if each.fails), *scope.gaps_of(environment)],
         unread=touched_unread(Review(results={environment: found}, scope=scope)),
         is_harmless=is_played and not (wanted or notes),
         data=changed_objects(found),

@@ -20,6 +20,7 @@ from clusterproof.checker.k8s.mistakes.notes import Severity
 from clusterproof.checker.reports.conclusion.answers import Answer, alerts, findings
 from clusterproof.checker.reports.diagnostics.diagnostic import Diagnostic, FlawKey, Impact, Level
 from clusterproof.checker.reports.diagnostics.news import NOT_READ
+from clusterproof.checker.reports.diagnostics.of_checks import of_gap
 from clusterproof.checker.reports.diagnostics.of_sources import (
     omission_keys,
     render_error_diagnostics,
@@ -41,17 +42,18 @@ def review_diagnostics(review: Review) -> list[Diagnostic]:
     merged: list[Diagnostic] = []
     for diagnostic, names in grouped(found).items():
         where = f" (in {listed(map(environment_name, dict.fromkeys(names)))})"
-        is_obvious = len(review.shown) == 1 and not failing
+        is_obvious = not review.has_choice or (len(review.shown) == 1 and not failing)
         also = tuple(attrs.evolve(each, title=each.title + where) for each in diagnostic.also)
         merged.append(diagnostic if is_obvious else attrs.evolve(diagnostic, title=diagnostic.title + where, also=also))
     return sorted(merged, key=lambda each: [*Level].index(each.level))
 
 
 def unread_environments(review: Review) -> list[tuple[Diagnostic, str]]:
-    """A diagnostic for each environment that fails the run because it cannot be read, with its name."""
+    """A diagnostic for each environment that fails the run because it or a source cannot be read, with its name."""
     scope = review.scope
     failing = {**scope.broken, **(scope.unreadable if scope.is_strict else {})}
-    return [(Diagnostic(level=Level.ERROR, code=NOT_READ, title=why), name) for name, why in failing.items()]
+    found = [(Diagnostic(level=Level.ERROR, code=NOT_READ, title=why), name) for name, why in failing.items()]
+    return [*found, *((of_gap(gap), name) for name, gap in scope.unanswered.items())]
 
 
 def change_diagnostics(found: ChangeResult, *, is_joined: bool = True) -> Iterator[Diagnostic]:

@@ -14,17 +14,25 @@ from attrs import Factory, evolve
 from clusterproof.checker.k8s.reading.revisions import MAX_FILE_BYTES
 from clusterproof.checker.repository.deployed import Deployed
 from clusterproof.checker.repository.gitops.argo import referenced_values
-from clusterproof.checker.repository.helm.charts import CHART_FILE
 from clusterproof.checker.repository.isolation.border import GIT, Border
-from clusterproof.checker.repository.kustomizations import NAMES, kustomization_in
+from clusterproof.checker.repository.kustomizations import NAMES
 from clusterproof.checker.repository.plain_files import is_check_file
 from clusterproof.checker.repository.units import COMMAND, Rendered, Skipped, Unit
 from clusterproof.checker.request.inputs import Inputs
 from clusterproof.checker.request.request import Request, paths_in
 from clusterproof.data_classes import define, frozen
 from clusterproof.models.kubernetes.api.omissions import Reason
-from clusterproof.models.kubernetes.manifests.files import SUFFIXES, is_installed
+from clusterproof.models.kubernetes.manifests.files import HIDDEN_MANIFESTS, SUFFIXES, is_installed
 
+YAML = (".yaml", ".yml", ".tpl", ".gotmpl")
+"""The suffixes of YAML files, and of templates for them."""
+_UNRELATED = re.compile(
+    r"^docs?/|(^|/)(documentation|e2e|examples?|fixtures|i18n|locales|samples?|src/main|testdata)/|^tests?/|\.md$"
+    r"|(^|/)(docker-compose|openapi|swagger|asyncapi|azure-pipelines|bitbucket-pipelines|cloudbuild)[^/]*$"
+    r"|(^|/)(compose|mkdocs|taskfile|buildspec|catalog-info|action|pnpm-\w+)\.[^/]+$|^(renovate|codecov|crowdin)\.",
+    re.IGNORECASE,
+)
+"""Matches documentation, tests, the resources of programs, and the settings of tools that deploy nothing."""
 _OBJECT = re.compile(rb"""\bapiVersion["']?\s*:""")
 
 
@@ -234,19 +242,20 @@ def _is_news(best: Claim, claims: Collection[Claim]) -> bool:
 
 
 def _may_be_input(trees: Trees, name: Path, claim: Claim) -> bool:
-    """Whether a file that was not read looks like a manifest, a patch, a template or values, in either version."""
-    if name.suffix == ".md":
-        return False
-    is_hidden = any(each.startswith(".") for each in name.parts)
-    if name.name in NAMES or (claim.use in (Use.IN_PART, Use.SWITCHED_OFF, Use.NOT_RENDERED) and not is_hidden):
+    """Whether a file that was not read may be a manifest, a patch, a template or values, in either version."""
+    if claim.use in (Use.IN_PART, Use.SWITCHED_OFF, Use.NOT_RENDERED):
+        file, folder = trees.new / name, claim.unit and claim.unit.path  # a source may itself be in any folder
+        return not is_unrelated(file.relative_to(folder) if folder and folder in file.parents else Path(name.name))
+    if not is_unrelated(name) and (name.name in NAMES or not {*YAML}.isdisjoint(name.suffixes)):
         return True
-    if {*SUFFIXES, ".tpl"}.isdisjoint(name.suffixes):
-        return False
-    for top in (trees.new, trees.old):
-        is_part = any((top / each / CHART_FILE).is_file() or kustomization_in(top / each) for each in name.parents)
-        if (not is_hidden and (is_part or "values" in str(name))) or _OBJECT.search(_content(Border(top), name) or b""):
-            return True
-    return False
+    contents = (_content(Border(top), name) or b"" for top in (trees.new, trees.old))
+    return not {*SUFFIXES}.isdisjoint(name.suffixes) and any(map(_OBJECT.search, contents))
+
+
+def is_unrelated(name: Path) -> bool:
+    """Whether the relative path of a file shows that no deployment is made from it."""
+    is_hidden = any(each.startswith(".") and each not in HIDDEN_MANIFESTS for each in name.parts)
+    return is_hidden or bool(_UNRELATED.search(name.as_posix()))
 
 
 def ledger_of(changed: Collection[Path], claims: Mapping[str, Mapping[Path, Claim]]) -> list[Entry]:

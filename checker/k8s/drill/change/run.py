@@ -46,6 +46,7 @@ from clusterproof.checker.request.request import DrillChoice
 from clusterproof.checker.stages import stage
 from clusterproof.data_classes import frozen
 from clusterproof.models.kubernetes.api import Manifests
+from clusterproof.models.kubernetes.api.omissions import Omission
 from clusterproof.models.kubernetes.api.refs import Ref
 from clusterproof.models.kubernetes.api.remarks import Flaw
 from clusterproof.models.kubernetes.api.status import ClusterStatus
@@ -86,6 +87,8 @@ class ChangePlan:
     missing: Sequence[LostName]
     """The lost names that are certain, and not accepted."""
     named_events: Collection[str]
+    excused: Collection[Omission] = ()
+    """What was not read, and fails nothing by itself."""
     is_strict: bool = False
     needs_old_version: bool = True
     """Whether a unit that renders only in the new version fails the run."""

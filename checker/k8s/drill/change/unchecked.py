@@ -23,7 +23,7 @@ _FIRST_KINDS = ("Namespace", "PersistentVolumeClaim", "StatefulSet", "Deployment
 def not_checked(review: Review, limit: int) -> list[str]:
     """The parts of the line, the largest gaps first. limit: the most names in one part."""
     scope = review.scope
-    parts = [f"environment {name} (neither version can be read: {why})" for name, why in scope.unreadable.items()]
+    parts = _environments(scope)
     parts += (f"environment {name} (removed)" for name in scope.removed)
     parts += _files(scope, (each for each in scope.ledger if each.claim.use not in (Use.READ, Use.NO_MANIFEST)), limit)
     for found in review.shown.values():
@@ -36,13 +36,19 @@ def touched_unread(review: Review) -> list[str]:
 
     Unlike `not_checked`, it has nothing that every change would bring, and no field that only a container can test.
     """
-    parts = [*_files(review.scope, (each for each in review.scope.ledger if each.is_news), MAX_LISTED)]
+    scope = review.scope
+    parts = _environments(scope) if any(each.claim.use is not Use.NO_MANIFEST for each in scope.ledger) else []
+    parts += _files(scope, (each for each in scope.ledger if each.is_news), MAX_LISTED)
     for found in review.shown.values():
         change = found.change
         if found.result.new_refusals or change.errors.new:  # their diagnostics say why one version lacks objects
             change = evolve(change, uncompared=())
         parts += (*_unread_objects(found), *_units(evolve(found, change=change), MAX_LISTED))
     return [*dict.fromkeys(parts)]
+
+
+def _environments(scope: Scope) -> list[str]:
+    return [f"environment {name} (neither version can be read: {why})" for name, why in scope.unreadable.items()]
 
 
 def _files(scope: Scope, entries: Iterable[Entry], limit: int) -> Iterator[str]:
