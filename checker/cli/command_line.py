@@ -8,7 +8,7 @@ import os
 import sys
 import traceback
 from collections.abc import Sequence
-from contextlib import suppress
+from contextlib import AbstractContextManager, nullcontext, suppress
 
 from clusterproof.checker.cli.arguments import COMMANDS, parse
 from clusterproof.checker.reports.terminal.output import NOT_WRITTEN, standard_output
@@ -51,7 +51,8 @@ def _run(argv: Sequence[str] | None, began: float) -> int:
     options.began = began
     try:
         command = importlib.import_module(f"clusterproof.checker.cli.{COMMANDS[options.command]}")
-        code: int = command.run(options)
+        with _files_for(options):
+            code: int = command.run(options)
     except KeyboardInterrupt:
         _write_failure(options, f"The {options.command} was interrupted")
         return complain("interrupted", INTERRUPTED)
@@ -65,6 +66,15 @@ def _run(argv: Sequence[str] | None, began: float) -> int:
         _write_failure(options, crashed if code == INTERNAL_ERROR else text)
         return complain(text, code, place_of(error))
     return code
+
+
+def _files_for(options: argparse.Namespace) -> AbstractContextManager[None]:
+    """pre-commit sets this variable for its hooks. A comparison with HEAD is then about the next commit."""
+    if not os.environ.get("PRE_COMMIT") or getattr(options, "earlier", None) != "HEAD":
+        return nullcontext()
+    from clusterproof.checker.cli.pre_commit import among_tracked_files  # loads the model
+
+    return among_tracked_files(options)
 
 
 def _write_failure(options: argparse.Namespace, message: str) -> None:

@@ -128,6 +128,26 @@ class Repository:
             with suppress(OSError):
                 path.unlink()
 
+    def copy_tracked(self, folder: Path, index: str = "") -> None:
+        """Make a new folder a second work tree, which lacks the untracked files. Raises UsageError.
+
+        index: the file that says what is tracked. git commit makes its own if it is given paths.
+        """
+        names = self._git("ls-files", "-z", index=index).split("\0")
+        try:
+            folder.mkdir(parents=True, exist_ok=True)
+            for name in filter(None, dict.fromkeys(names)):
+                file, copy = self.root / name, folder / name
+                copy.parent.mkdir(parents=True, exist_ok=True)
+                if file.is_symlink() or file.is_file():
+                    shutil.copy(file, copy, follow_symlinks=False)
+                elif (file / GIT).exists():
+                    Repository(file).copy_tracked(copy)
+            self._add_subcharts(folder)
+            (folder / GIT).write_text(f"gitdir: {self._answer('rev-parse', '--absolute-git-dir')}\n")
+        except OSError as error:
+            raise UsageError(f"--from: cannot copy the files to {tempfile.gettempdir()}: {error.strerror}") from None
+
     def _link(self, path: Path, target: str, name: Path) -> None:
         """Create a link. Raises UsageError if that fails, because its objects would pass for new ones."""
         try:
@@ -255,7 +275,7 @@ class Repository:
         except UsageError:
             return ""
 
-    def _git(self, *words: str, lines: Sequence[str] = (), into: int = subprocess.PIPE) -> str:
+    def _git(self, *words: str, lines: Sequence[str] = (), into: int = subprocess.PIPE, index: str = "") -> str:
         program = shutil.which("git")
         if program is None:
             raise UsageError("--from needs git to read a revision; install it, or name a folder or a file")
@@ -263,7 +283,7 @@ class Repository:
         try:
             done = subprocess.run(
                 [program, "-C", str(self.root), "-c", "core.fsmonitor=false", *words],
-                env=environment | _OFFLINE,
+                env=environment | _OFFLINE | ({"GIT_INDEX_FILE": index} if index else {}),
                 input="".join(f"{each}\n" for each in lines).encode(),
                 stdout=into,
                 stderr=subprocess.PIPE,

@@ -368,3 +368,19 @@ def test_both_versions_are_of_one_environment(
     commit({"clusterproof.yaml": f"environments: {environments}"})
 
     assert compared("HEAD~", ".") == (0, changed)
+
+
+@pytest.mark.slow
+@pytest.mark.parametrize("words", [("prove", "--event=rollout"), ("drill", *QUICK)])
+def test_the_hook_reads_only_tracked_files(
+    root: Path, command: Callable[..., Any], monkeypatch: pytest.MonkeyPatch, words: tuple[str, ...]
+) -> None:
+    """A file that was not added is missing, a draft fails nothing, and results go to the real work tree."""
+    monkeypatch.setenv("PRE_COMMIT", "1")
+    git("rm", "-q", "--cached", "k8s/env.yaml")
+    Path("k8s/draft.yaml").write_text(as_text(workload("draft", replicas=-1)))
+    assert "error[lost-name]" in command(*words, "-f", ".", "--from=HEAD").out
+
+    git("add", "k8s/env.yaml")
+    assert command(*words, "-f", ".", "--from=HEAD", "--junit=out.xml").code == 0
+    assert (root / "out.xml").exists()
