@@ -159,6 +159,7 @@ ASKED: dict[str, tuple[Objects, Objects, str, str]] = {
     "moved": (DB, [with_metadata(each, namespace="shop") for each in DB], "lost-data", "Claim/db-data"),
     "renamed": (DB, database("store"), "lost-data", "Claim/db-data"),
     "misspelt": ([READER, SETTINGS], [MISREADER, SETTINGS], "lost-name", "ConfigMap/evn"),
+    "Recreate": ([WEB], [workload(strategy={"type": "Recreate"})], "refused-update", "maxSurge to 0"),
     "no pods": ([WEB, SERVICE], [workload(replicas=0), SERVICE], "lost-pods", "web no longer selects"),
 }
 

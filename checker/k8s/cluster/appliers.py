@@ -84,9 +84,10 @@ class Delivery:
 
     @property
     def may_apply_on_server(self) -> bool:
-        """Whether the tool may use server-side apply, as Flux does, and Helm since version 4."""
-        is_own = self.tool in ("helm", "flux", "flux-helm") or "ServerSideApply=true" in self._options
-        return is_own and self.is_updated and not (self.is_forced or self.written.made_by)
+        """Whether the tool may use server-side apply. Only an Application shows that it does not."""
+        is_on_client = self.deployer.kind and self.tool == "argocd" and "ServerSideApply=true" not in self._options
+        is_whole = self.is_forced or "Replace=true" in self._options
+        return self.is_updated and not (is_on_client or is_whole or self.written.made_by)
 
     @property
     def may_drop_unknown_fields(self) -> bool:

@@ -10,7 +10,7 @@ from attrs import evolve
 
 from clusterproof.data_classes import frozen
 from clusterproof.models.kubernetes.api import Manifests
-from clusterproof.models.kubernetes.api.written import NO_DEFAULTS, POD_DEFAULTS, Defaults, WrittenObject, is_part_of
+from clusterproof.models.kubernetes.api.written import POD_DEFAULTS, Defaults, WrittenObject, is_part_of
 from clusterproof.models.kubernetes.manifests.errors import ManifestError
 from clusterproof.models.kubernetes.manifests.immutable_fields import IMMUTABLE_FIELDS, requested_storage
 
@@ -68,20 +68,27 @@ def keeps_rolling_update(old: WrittenObject, new: WrittenObject) -> bool:
     """Whether server-side apply fails for a change to Recreate or OnDelete: it removes only what it has written.
 
     A stored object does not say who wrote its rolling update, so one with the default values counts as unwritten.
+    A null in the new version removes only the fields that the old one has written. Source: kube-apiserver 1.34
     """
     if new.key[:2] == ("apps", "Deployment"):
         field, strategy = "spec.strategy", "Recreate"
         defaults: Defaults = {"maxSurge": "25%", "maxUnavailable": "25%"}
+        filled = ["maxSurge", "maxUnavailable"]
         has_block = True
     elif new.key[:2] == ("apps", "StatefulSet"):
         field, strategy = "spec.updateStrategy", "OnDelete"
         defaults = {"partition": 0, "maxUnavailable": 1}
+        filled = ["partition"]
         # The API server adds the block only if no type is written.
         has_block = old.has(f"{field}.rollingUpdate") if old.is_stored else not old.value(f"{field}.type")
     else:
         return False
     before, after = (each.value(f"{field}.type") == strategy for each in (old, new))
-    is_written = old.value(f"{field}.rollingUpdate", defaults if old.is_stored else NO_DEFAULTS) is not None
+    block = f"{field}.rollingUpdate"
+    if old.is_stored:
+        is_written = old.value(block, defaults) is not None
+    else:
+        is_written = all(old.has(f"{block}.{each}") for each in filled) if new.has(block) else old.has(block)
     return after and not before and has_block and not is_written
 
 

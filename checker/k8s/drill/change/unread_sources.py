@@ -53,7 +53,7 @@ def unread_sources(environment: str, change: Change) -> Iterator[UnreadSource]:
         gaps = [each for each in unit.omitted if each.is_unread and each not in change.errors.new]
         local = [each for each in gaps if not (each.lacks_download or each.lacks_source)]
         if gaps and (unit in essential or (local and not unit.resources)):
-            deployer = unit.declared_by and Path(unit.declared_by.file).resolve()
+            deployer = Path(unit.declared_by.file).resolve() if unit.declared_by else None
             is_edited = _deployer_spec(unit) != _deployer_spec(change.old.units.get(key))
             yield UnreadSource(
                 environment=environment,

@@ -18,7 +18,7 @@ from clusterproof.models.kubernetes.api.written import WrittenObject
 from clusterproof.models.kubernetes.api.yaml_nodes import MapNode
 from clusterproof.models.kubernetes.manifests.patches import merged
 from clusterproof.models.kubernetes.manifests.resources import Resource, value_of
-from clusterproof.models.kubernetes.manifests.updates import keeps_rolling_update, refused_updates
+from clusterproof.models.kubernetes.manifests.updates import RefusedUpdate, keeps_rolling_update, refused_updates
 
 TO_RECREATE = (
     "set maxSurge to 0 and maxUnavailable to 1, apply that, and then use the strategy Recreate without rollingUpdate"
@@ -42,6 +42,15 @@ def anew(kind: str) -> str:
     return f"delete the {kind}, and then apply the change"
 
 
+def refused_on_the_server(old: WrittenObject, new: WrittenObject) -> RefusedUpdate | None:
+    """The change of a strategy that server-side apply fails to make, with the steps that work."""
+    if not keeps_rolling_update(old, new):
+        return None
+    if new.kind == "Deployment":
+        return RefusedUpdate(old, new, "spec.strategy.type", TO_RECREATE)
+    return RefusedUpdate(old, new, "spec.updateStrategy.type", TO_ON_DELETE)
+
+
 def steps_for(patch: Mapping[str, Any], existing: WrittenObject | None = None) -> str:
     """The steps that kubectl, Helm and server-side apply all accept; empty if the patch can simply be applied.
 
@@ -53,8 +62,8 @@ def steps_for(patch: Mapping[str, Any], existing: WrittenObject | None = None) -
         return anew("Pod")
     old = existing or _without_fields(patch)
     new = patched(old, patch)
-    if keeps_rolling_update(old, new):
-        return TO_RECREATE if new.kind == "Deployment" else TO_ON_DELETE
+    if refused := refused_on_the_server(old, new):
+        return refused.instead
     is_refused = any(refused_updates(Manifests(written=(old,)), Manifests(written=(new,)), DEFAULT_VERSION))
     return anew(new.kind) if is_refused else ""
 

@@ -414,19 +414,24 @@ def test_the_reach_changes_no_finding(db: list[Any]) -> None:
 
 @pytest.mark.slow
 @pytest.mark.parametrize(
-    ("marks", "before", "is_asked"),
+    ("marks", "before", "after", "is_asked"),
     [
-        (FLUX, {}, True),
-        ({OPTIONS: "ServerSideApply=true"}, {}, True),
-        ({}, {}, False),
-        (FLUX, {"rollingUpdate": {"maxSurge": 1}}, False),
+        (FLUX, {}, {}, True),
+        ({OPTIONS: "ServerSideApply=true"}, {}, {}, True),
+        ({}, {}, {}, True),
+        ({}, {"type": "RollingUpdate"}, {"rollingUpdate": None}, True),
+        ({OPTIONS: "Replace=true"}, {}, {}, False),
+        ({}, {"rollingUpdate": {}}, {}, False),
+        ({}, {"rollingUpdate": {"maxSurge": 1}}, {}, False),
+        ({}, {"rollingUpdate": {"maxSurge": 1}}, {"rollingUpdate": None}, True),
+        ({}, {"rollingUpdate": {"maxSurge": 0, "maxUnavailable": 1}}, {"rollingUpdate": None}, False),
     ],
 )
 def test_recreate_may_be_refused_on_the_server(
-    change: Callable[..., Any], marks: dict[str, str], before: Any, is_asked: bool
+    change: Callable[..., Any], marks: dict[str, str], before: Any, after: Any, *, is_asked: bool
 ) -> None:
-    """It is a question, and only if the old manifest has left the rolling update to the API server."""
-    old, new = (marked(workload(strategy=each), marks) for each in (before, {"type": "Recreate"}))
+    """It is a question for those forms that kube-apiserver 1.34 refuses under server-side apply."""
+    old, new = (marked(workload(strategy=each), marks) for each in (before, {"type": "Recreate", **after}))
     ran, _ = change([old, SERVICE], [new, SERVICE])
 
     assert (ran.code, "applied on the server" in ran.out) == (0, is_asked)
