@@ -40,8 +40,7 @@ def covered_environments(asked: Request, expanded: Request, expand: Callable[[Re
     if asked.rendering is None or _is_about_one_cluster(asked):
         return Covered()
     names = environments_of(expanded)
-    guessed = (each.guessed_in for each in expanded.rendered.values() if each.guessed_in and not expanded.declarations)
-    guessed_in = next(guessed, None)
+    guessed_in = guessed_folder(expanded)
     if wanted := asked.rendering.environment:
         names = [] if wanted in names else destinations_of(expanded)
     elif any(each.may_have_destinations for each in expanded.rendered.values()):
@@ -55,6 +54,12 @@ def covered_environments(asked: Request, expanded: Request, expand: Callable[[Re
         alike = grouped((content if guessed_in else name, name) for name, content in contents.items())
         names = [first for first, *_ in alike.values()]
     return Covered(names, guessed_in) if names[1:] else Covered()
+
+
+def guessed_folder(expanded: Request) -> Path | None:
+    """The folder as the user typed it, if its environments are a guess."""
+    folders = (each.guessed_in for each in expanded.rendered.values() if each.guessed_in)
+    return None if expanded.declarations else next(folders, None)
 
 
 def _contents(expanded: Request) -> dict[str, Hashable]:
@@ -79,36 +84,42 @@ def _is_about_one_cluster(asked: Request) -> bool:
 
 def environment_of(expanded: Request) -> str:
     """The name of the environment that was read, with its destination if it has several; empty without a choice."""
-    return next(iter(destinations_of(expanded)), _stage_of(expanded))
+    return next(iter(destinations_of(expanded)), undivided_environment(expanded))
 
 
 def environments_of(expanded: Request) -> list[str]:
     """The names of all environments, the one that was read first. Only its own destinations are known."""
-    declared = [name for each in expanded.declarations for name in each.environments]
-    names = declared or [name for each in expanded.rendered.values() for name in each.environments]
-    own = destinations_of(expanded) or [_stage_of(expanded)]
-    return [*dict.fromkeys(filter(None, (*own, *(each for each in names if each != _stage_of(expanded)))))]
+    own, *others = undivided_environments(expanded)
+    return [*filter(None, (*(destinations_of(expanded) or [own]), *others))]
 
 
 def destinations_of(expanded: Request) -> list[str]:
-    """A name such as `prod@eu` for each destination of the environment, the one that was read first."""
-    names = (
-        name
-        for each in expanded.rendered.values()
-        if each.destination
-        for name in (each.destination, *each.destinations)
-    )
-    stage = _stage_of(expanded)
-    return [f"{stage}@{each}" if stage else each for each in dict.fromkeys(names)]
+    """A name for each destination of the environment, the one that was read first; none if it has only one."""
+    folders = (each for each in expanded.rendered.values() if each.destination)
+    names = dict.fromkeys(name for each in folders for name in (each.destination, *each.destinations))
+    return [at_destination(undivided_environment(expanded), each) for each in names]
 
 
-def _stage_of(expanded: Request) -> str:
-    names = (each.environment for each in (*expanded.declarations, *expanded.rendered.values()))
+def at_destination(environment: str, destination: str) -> str:
+    """The name of the part of an environment that goes to one cluster, such as `prod@eu`."""
+    return f"{environment}@{destination}" if environment else destination
+
+
+def undivided_environment(expanded: Request) -> str:
+    """The name of the environment that was read, without a destination; empty if it has none."""
+    names = [each.environment for each in expanded.declarations] + [e.environment for e in expanded.rendered.values()]
     others = [name for each in expanded.rendered.values() for name in each.environments]
     has_values = expanded.rendering and expanded.rendering.values
     # A chart may have values for further stages only. Its own values are then an environment, too.
-    unnamed = next(each for each in ("default", "unnamed", "") if each not in others)
+    unnamed = "unnamed" if "default" in others else "default"
     return next(filter(None, names), unnamed if others and not has_values else "")
+
+
+def undivided_environments(expanded: Request) -> list[str]:
+    """That name, even if it is empty, and then those of the others."""
+    declared = [name for each in expanded.declarations for name in each.environments]
+    names = declared or [name for each in expanded.rendered.values() for name in each.environments]
+    return [*dict.fromkeys((undivided_environment(expanded), *names))]
 
 
 def in_environment(asked: Request, name: str) -> Request:

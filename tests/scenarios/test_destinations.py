@@ -130,6 +130,19 @@ def test_a_change_of_the_last_cluster_is_checked(command: str, old: dict[str, st
     assert run_command(*words).code == 1
 
 
+@pytest.mark.parametrize("command", ["prove", "drill"])
+def test_a_new_cluster_leaves_the_old_one_untouched(command: str) -> None:
+    """Even if it comes first, the old flaw of the other stays known, and the same flaw in the new one fails."""
+    old = ORIGIN | {"apps/web.yaml": application("regions/us", "us"), "regions/us/web.yaml": WEB} | FLAW
+    write({f"old/{name}": text for name, text in old.items()})
+    write({f"new/{name}": text for name, text in (old | regions()).items()})
+    words = (command, "new", "--from=old", "--event=drain", "--cores=1")
+    assert run_command(*words).code == 0
+
+    write({"new/regions/eu/budget.yaml": as_text(budget(minAvailable=3))})
+    assert run_command(*words).code == 1
+
+
 def test_two_names_for_what_one_cluster_gets_are_one_environment() -> None:
     """Argo CD deploys both overlays from the folder prod, so the name prod-eu adds nothing."""
     overlays = {f"web/overlays/prod-{each}/web.yaml": as_text(workload(each)) for each in ("eu", "us")}

@@ -1,4 +1,4 @@
-"""A check covers every environment that clusterproof.yaml declares, and with `--from` each one that is touched."""
+"""A check covers every environment that is declared or guessed, and with `--from` each one that is touched."""
 
 from __future__ import annotations
 
@@ -121,7 +121,7 @@ def test_only_an_empty_environment_needs_no_answer() -> None:
     assert (ran.code, "There is no workload to check in staging." in ran.out) == (0, True)
 
     ran = proved(UNREADABLE)
-    assert (ran.code, "PASSED: 1 workload in prod" in ran.out, "gone.yaml" in ran.out) == (2, True, True)
+    assert (ran.code, "PASSED prod 1 workload" in ran.screen, "gone.yaml" in ran.out) == (2, True, True)
 
 
 @pytest.mark.slow
@@ -137,7 +137,7 @@ def test_ctrl_c_leaves_the_rest_without_an_answer(monkeypatch: pytest.MonkeyPatc
     monkeypatch.setattr(one_environment, "prepare_subject", interrupted)
     ran = proved(SOUND)
 
-    assert (ran.code, ran.data["interrupted"], "PASSED: 1 workload in prod" in ran.out) == (3, True, True)
+    assert (ran.code, ran.data["interrupted"], "PASSED prod 1 workload" in ran.screen) == (3, True, True)
 
 
 EXPIRED = OWN.replace("[staging]", "[staging], accept: [drain until 2020-01-01]")
@@ -170,14 +170,14 @@ def test_a_change_answers_for_what_it_touches(old: dict[str, str], changes: dict
 
 
 @pytest.mark.slow
-def test_guessed_environments_get_no_proofs() -> None:
-    """But a change is applied to each, as in a drill."""
+def test_guessed_environments_are_checked_too() -> None:
+    """A change is applied to each, as in a drill."""
     old = {f"envs/{name}/web.yaml": WEB for name in ("prod", "staging")}
     flawed = old | {"envs/staging/budget.yaml": BLOCKING}
-    assert proved(flawed, "--event=drain").code == proved(flawed, "--event=drain", old=old).code == 0
+    assert proved(flawed, "--event=drain").code == proved(flawed, "--event=drain", old=old).code == 1
 
     ran = proved(old | {"envs/staging/web.yaml": as_text(workload(selector={"a": "b"}))}, "--event=drain", old=old)
-    assert (ran.code, "refused-update" in ran.out, "(in staging)" in ran.screen) == (1, True, True)
+    assert (ran.code, "refused-update" in ran.out, "in staging" in ran.out.splitlines()[0]) == (1, True, True)
 
 
 @pytest.mark.slow

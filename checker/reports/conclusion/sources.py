@@ -59,7 +59,7 @@ def _source(name: str, units: Sequence[Rendered], folder: Deployed) -> CheckedSo
         units=units,
         objects=_objects(units),
         shared=_objects(each for each in units if each in folder.shared),
-        files={each.file for unit in units for each in (*unit.resources, *unit.errors)},
+        files={e.file for unit in units for e in unit.resources} | {e.file for unit in units for e in unit.errors},
     )
 
 

@@ -163,7 +163,7 @@ class Version:
     def skipped(self) -> Collection[UnitKey]:
         """The units and objects that were not read, although they may be deployed."""
         units = (item for each in self.folders.values() for item in each.skipped.items())
-        return {self.key(unit) for unit, why in units if why is not Skipped.UNUSED}
+        return {self.key(unit) for unit, why in units if why not in (Skipped.UNUSED, Skipped.DESTINATION)}
 
     @cached_property
     def _unread(self) -> Collection[tuple[str, str, str]]:
