@@ -92,7 +92,7 @@ def test_values_reach_a_chart(tmp_path, test, path):
 
     assert drill(Chart(path, values_files=f"{path}/slow.yaml"), **options)
     assert not drill(mended, **options)
-    with pytest.raises(PropertyFailed, match="without the value update.type"):
+    with pytest.raises(PropertyFailed, match=r"without the value update\.type"):
         drill([path, app("db", replicas=2)], **options)
     faults = {"crash-container": 0, "stop-control-plane": 0}
     check(system_from(manifests=mended, faults=faults, properties="replicas-converge", beside=tmp_path / test))
