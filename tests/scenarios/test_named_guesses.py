@@ -290,10 +290,10 @@ JOINED = {
     "a volume": ([on_node("a"), one_node_claim(volumeName="store")], [volume(node="b")]),
     "a claim": ([workload(pod=mounts("data"))], [one_node_claim()]),
     "a ConfigMap with PORT": ([workload(container=IMPORTS | probed_on(80))], [SETTINGS]),
-    "a quota": ([workload()], [thing("ResourceQuota", "one", spec={"hard": {"pods": 1}})]),
+    "a quota": ([workload()], [thing("ResourceQuota", "one", spec={"hard": {"pods": 1}}), service()]),
     "a quota that demands requests": (
         [workload()],
-        [thing("ResourceQuota", "one", spec={"hard": {"requests.cpu": 1}})],
+        [thing("ResourceQuota", "one", spec={"hard": {"requests.cpu": 1}}), service()],
     ),
     "a second user of a claim": (
         [workload(pod=mounts("data"), **RECREATE), one_node_claim()],
