@@ -196,8 +196,8 @@ def test_pytest_covers_them_too(pytester: pytest.Pytester) -> None:
     """The tests of the first environment keep their names."""
     write(FLAWED, str(pytester.path))
     words = "-p", "no:cacheprovider", "-v", "-k", "after- and not worker-lost"
-    ran = pytester.runpytest(*words)
+    ran = pytester.runpytest_subprocess(*words)
 
     ran.stdout.fnmatch_lines(["clusterproof.yaml::after-* PASSED*", "clusterproof.yaml::staging::after-* FAILED*"])
-    assert pytester.runpytest(*words, "--clusterproof-environment=prod").ret == 0
-    assert pytester.runpytest("clusterproof.yaml::staging", *words).parseoutcomes()["failed"] == 1
+    assert pytester.runpytest_subprocess(*words, "--clusterproof-environment=prod").ret == 0
+    assert pytester.runpytest_subprocess("clusterproof.yaml::staging", *words).parseoutcomes()["failed"] == 1

@@ -131,11 +131,13 @@ def test_a_check_file_has_tests_for_each_environment(pytester: pytest.Pytester, 
     """The option selects one, and the mended twin passes."""
     (pytester.path / "a.clusterproof.yaml").write_text(text + question)
     write(folder=pytester.path / "k8s")
-    assert pytester.runpytest("-p", "no:cacheprovider").ret == 0
+    assert pytester.runpytest_subprocess("-p", "no:cacheprovider").ret == 0
 
     write(FLAW, folder=pytester.path / "k8s")
-    pytester.runpytest("-p", "no:cacheprovider", "-v").stdout.fnmatch_lines(["a.clusterproof.yaml::staging::* FAILED*"])
-    codes = [pytester.runpytest(f"--clusterproof-environment={each}").ret for each in ("prod", "staging")]
+    pytester.runpytest_subprocess("-p", "no:cacheprovider", "-v").stdout.fnmatch_lines(
+        ["a.clusterproof.yaml::staging::* FAILED*"]
+    )
+    codes = [pytester.runpytest_subprocess(f"--clusterproof-environment={each}").ret for each in ("prod", "staging")]
     assert codes == [0, 1]
 
 
@@ -143,7 +145,7 @@ def test_a_check_file_only_names_what_a_further_guess_lacks(pytester: pytest.Pyt
     """Its other workloads are still checked."""
     (pytester.path / "a.clusterproof.yaml").write_text("manifests: k8s\nevents: [drain]\ndrill: {events: [drain]}")
     write(INVALID, folder=pytester.path / "k8s")
-    ran = pytester.runpytest("-p", "no:cacheprovider", "-v")
+    ran = pytester.runpytest_subprocess("-p", "no:cacheprovider", "-v")
 
     assert ran.ret == 0
     ran.stdout.fnmatch_lines(["*::staging::*cart* SKIPPED*", "*::staging::after-*web* PASSED*"])
