@@ -31,7 +31,8 @@ RUNS = {
     "0.2.0.dev2/checks/reductions-off.yaml": {CHECK: {0}},
     "0.2.0.dev2/every-key.yaml": {DRILL: {0}},
     DECLARED: {
-        DRILL: {0},
+        DRILL: {3},  # two environments need consent
+        f"{DRILL} --environment production": {0},
         f"{CHECK} --environment checked": {0},
         f"{DRILL} --environment commands": {3},
         f"{DRILL} --environment commands --run-commands": {0},
