@@ -14,7 +14,7 @@ from clusterproof.checker.k8s.drill.simulate.parallel import Runner
 from clusterproof.checker.k8s.overlaps.report.files import write_traces
 from clusterproof.checker.k8s.overlaps.report.whole import Presentation, joined_reports, overlaps_report
 from clusterproof.checker.k8s.overlaps.run import EXAMPLES, Effort, planned_overlaps
-from clusterproof.checker.reports.conclusion.baseline import read_baseline
+from clusterproof.checker.reports.conclusion.baseline import baseline_for
 from clusterproof.checker.reports.conclusion.expected import ExpectedFindings
 from clusterproof.checker.reports.files.destinations import destinations_of, inputs_of
 from clusterproof.checker.reports.files.evidence_files import Evidence
@@ -32,7 +32,7 @@ def searched_overlaps(
 ) -> Report:
     """Search, and write the files of `--out`. properties: the report for those that the user has named."""
     assert search.bounds.seconds is not None
-    earlier = read_baseline(options.baseline).for_folders(request.rendered.values())
+    earlier = baseline_for(request, options)
     with closing(ProgressLine(started=options.began)) as progress:
         plan = planned_overlaps(request)
         is_interrupted = properties is not None and properties.is_interrupted

@@ -2,11 +2,13 @@
 
 from __future__ import annotations
 
-from collections.abc import Callable, Hashable, Sequence
+from collections.abc import Callable, Hashable, Mapping, Sequence
 from pathlib import Path
 
 import attrs
+from attrs import Factory
 
+from clusterproof.checker.request.errors import UsageError
 from clusterproof.checker.request.request import DRAIN, Request
 from clusterproof.data_classes import frozen
 from clusterproof.groups import grouped
@@ -20,6 +22,8 @@ class Covered:
     """The default first; empty unless there are several."""
     guessed_in: Path | None = None
     """The folder as the user typed it, if they are guessed."""
+    expanded: Mapping[str, Request | UsageError] = Factory(dict)
+    """The requests of the further ones that have been read already, or why they cannot be."""
 
     @property
     def are_guessed(self) -> bool:
@@ -124,5 +128,4 @@ def undivided_environments(expanded: Request) -> list[str]:
 
 def in_environment(asked: Request, name: str) -> Request:
     """A request as it would be asked for one environment alone."""
-    assert asked.rendering is not None
-    return attrs.evolve(asked, rendering=attrs.evolve(asked.rendering, environment=name))
+    return attrs.evolve(asked, rendering=asked.rendering and attrs.evolve(asked.rendering, environment=name))

@@ -188,3 +188,19 @@ def test_a_command_for_one_cluster_names_its_environment(words: str) -> None:
     ran = run_command(*words.split(), "-f", "k8s")
 
     assert re.search("[Ee]nvironment:? prod", ran.out + ran.err)
+
+
+@pytest.mark.parametrize("command", ["prove", "explore"])
+def test_a_command_covers_the_environments_of_a_system(command: str) -> None:
+    """The system of a test gets the same answer from the command line, and its trace replays."""
+    write()
+    Path("shop.py").write_text(
+        f"from {testing.__name__} import *\nsystem = system_from(manifests='k8s', events='drain')"
+    )
+    words = (command, "shop.py:system", "--try-fixes=off", "--out=out")
+    assert run_command(*words).code == 0
+
+    write(FLAW)
+    assert run_command(*words).out.startswith("FAILED in 1 of 2 environments: staging.")
+    trace = next(Path("out/staging").glob("*.json"))
+    assert "broken again" in run_command("replay", str(trace), "--target=shop.py:system").screen

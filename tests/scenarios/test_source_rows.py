@@ -77,6 +77,14 @@ def test_only_findings_fail_a_further_guess() -> None:
     assert proved({"envs/dev/budget.yaml": BLOCKING}).code == 1
 
 
+def test_a_baseline_keeps_the_environments_apart() -> None:
+    """The known flaw of production does not excuse the same one elsewhere."""
+    proved(STAGES | {"envs/prod/budget.yaml": BLOCKING}, "--json=known.txt")
+
+    assert proved({}, "--baseline=known.txt").code == 0
+    assert proved({"envs/dev/budget.yaml": BLOCKING}, "--baseline=known.txt").code == 1
+
+
 def test_an_unreadable_environment_hides_no_other() -> None:
     """As the default one it has no answer, and as a further one it is named."""
     broken = "resources: [gone.yaml]\n"

@@ -42,7 +42,7 @@ from clusterproof.checker.k8s.drill.traces import refuse_large, write_traces
 from clusterproof.checker.k8s.drill.written_fixes import deliver_fixes, refuse_to_lose_fixes
 from clusterproof.checker.render.escape import printable
 from clusterproof.checker.render.maps.mermaid import map_markdown
-from clusterproof.checker.reports.conclusion.baseline import read_baseline
+from clusterproof.checker.reports.conclusion.baseline import baseline_for
 from clusterproof.checker.reports.conclusion.source_rows import SourceRow
 from clusterproof.checker.reports.diagnostics.comment import Summary
 from clusterproof.checker.reports.environments import Environments, of_further
@@ -132,7 +132,7 @@ def _report_of_environment(drilled: list[_Drilled], turn: Turn) -> Report:
     """Drill one environment, and add it to a list. Raises UsageError, and KeyboardInterrupt before it has a plan."""
     options, request, name = turn.options, turn.expanded, environment_of(turn.expanded)
     is_further = name in getattr(options, "environments", ())[1:]
-    baseline = read_baseline(options.baseline, name, is_further=is_further) if options.baseline else None
+    baseline = baseline_for(request, options) if options.baseline else None
     with closing(ProgressLine()) as progress:
         with immediate_interrupts(), progress.stages():
             if is_further:  # it has further inputs, and a folder of its own
@@ -142,7 +142,6 @@ def _report_of_environment(drilled: list[_Drilled], turn: Turn) -> Report:
         if options.out:
             refuse_large(plan.cluster)
         found = _drilled(plan, options, explained, progress)
-    baseline = baseline and baseline.for_folders(found.coverage.folders)
     result = attrs.evolve(found if baseline is None else since_baseline(found, baseline), is_strict=options.strict)
     result = with_weaknesses(result, request.drill)
     drilled.append((plan, result, options.out))
