@@ -98,16 +98,17 @@ def test_the_drill_has_the_step_where_it_is_needed(strategy: Any, steps: str | N
     ("manager", "rolling", "is_stored", "is_asked"),
     [
         ("Helm", None, False, True),
-        ("kubectl", None, False, False),
+        ("kubectl", None, False, True),
         ("Helm", NO_SURGE["rollingUpdate"], False, False),
         ("Helm", {"maxSurge": "25%", "maxUnavailable": "25%"}, True, True),
         ("Helm", NO_SURGE["rollingUpdate"], True, False),
     ],
 )
 def test_a_change_straight_to_recreate(manager: str, rolling: Any, is_stored: bool, is_asked: bool) -> None:
-    """Only those are asked who may apply on the server, and have not taken the first step."""
+    """Only those are asked who have not taken the first step. Plain files may be applied on the server, too."""
     labels = {"app.kubernetes.io/managed-by": manager}
-    old, new = (with_metadata(workload(strategy=e), labels=labels) for e in ({"rollingUpdate": rolling}, RECREATE))
+    before = {"rollingUpdate": rolling} if rolling else {}
+    old, new = (with_metadata(workload(strategy=e), labels=labels) for e in (before, RECREATE))
     Path("old.yaml").write_text(as_text(with_metadata(old, uid="1", resourceVersion="1") if is_stored else old))
 
     ran = check("--event=rollout --from=old.yaml", new)

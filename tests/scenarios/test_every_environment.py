@@ -151,7 +151,7 @@ EXPIRED = OWN.replace("[staging]", "[staging], accept: [drain until 2020-01-01]"
         (SOUND, UNREADABLE, 2),
         (FLAWED, {"prod/cart.yaml": CART}, 0),
         (UNREADABLE, {"prod/cart.yaml": CART}, 0),
-        (UNREADABLE, {"staging/kustomization.yaml": "resources: [gone.yaml, lost.yaml]"}, 2),
+        (UNREADABLE, {"staging/kustomization.yaml": "resources: [gone.yaml, lost.yaml]"}, 3),
         (FLAWED | {"clusterproof.yaml": EXPIRED}, {"prod/cart.yaml": CART}, 1),
         (
             SOUND | {"staging/web.yaml": as_text(thing("ConfigMap", "a"))},

@@ -28,7 +28,9 @@ from support.kubernetes.builder import (
 from support.kubernetes.changes import mounting, workload
 
 from clusterproof.checker.k8s.drill.change import run as change_run
+from clusterproof.checker.k8s.drill.rules.table import OF_A_CHANGE
 from clusterproof.checker.k8s.drill.simulate.parallel import Runner
+from clusterproof.checker.k8s.mistakes.rules.table import OF_ONE_VERSION
 
 pytestmark = pytest.mark.usefixtures("in_empty_folder")
 
@@ -144,8 +146,13 @@ def test_a_raised_mistake_fails_in_the_json() -> None:
     """Alone, the new version only warns of it."""
     old, new, _ = BROKEN["idle budget"]
 
-    assert [each["name"] for each in changed(old, new).data["findings"]] == ["idle-budget"]
+    assert [each["effect"] for each in changed(old, new).data["mistakes"]] == ["fails"]
     assert run_on("prove --event=rollout", *new).code == 0
+
+
+def test_no_rule_of_one_version_counts_as_one_of_a_change() -> None:
+    """A module that imports a rule would add it. Only the order of an installation has both forms."""
+    assert [each.name for each in OF_A_CHANGE if each in OF_ONE_VERSION] == ["created-too-late"]
 
 
 def database(name: str) -> Objects:

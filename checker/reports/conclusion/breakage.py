@@ -10,6 +10,7 @@ from attrs import evolve
 from clusterproof.checker.reports.conclusion.answers import Answer
 from clusterproof.checker.reports.conclusion.expected import JudgedResult
 from clusterproof.checker.reports.conclusion.gaps import Gap
+from clusterproof.checker.reports.conclusion.mistakes import JudgedMistake
 from clusterproof.checker.reports.diagnostics.diagnostic import Diagnostic, FlawKey, Level
 from clusterproof.checker.results.mistake import Consequence, Mistake
 from clusterproof.data_classes import frozen
@@ -26,6 +27,8 @@ class Break:
     """Its findings, its missing answers, or its warning."""
     workloads: Sequence[str] = ()
     """Those that it strikes."""
+    mistake: Mistake | None = None
+    """If it is a note, its form for the JSON."""
 
     @property
     def fails(self) -> bool:
@@ -39,8 +42,10 @@ class Break:
 
     @property
     def keys(self) -> list[FlawKey]:
-        """Its flaws, also under the names of the Services that they strike."""
-        return [*self.diagnostic.keys, *(FlawKey((self.diagnostic.code,), (each.about,)) for each in self.answers)]
+        """Its flaws, also as a check names them: by the Service that they strike, or by a backend's bare name."""
+        own = self.diagnostic.keys
+        bare = (FlawKey(e.codes, (e.objects[0], e.objects[1].rpartition("/")[2])) for e in own if e.objects[1:])
+        return [*own, *bare, *(FlawKey((self.diagnostic.code,), (each.about,)) for each in self.answers)]
 
 
 @frozen(kw_only=True)
@@ -63,6 +68,11 @@ class Breakage:
         return [*dict.fromkeys(answer for each in self.breaks for answer in each.answers)]
 
     @property
+    def mistakes(self) -> list[JudgedMistake]:
+        """Its notes."""
+        return [JudgedMistake(each.mistake, each.answers[0]) for each in self.breaks if each.mistake]
+
+    @property
     def diagnostics(self) -> list[Diagnostic]:
         """Its errors and warnings. What is accepted has none."""
         return [each.diagnostic for each in self.breaks if each.fails or each.warns]
@@ -72,13 +82,16 @@ class Breakage:
         return evolve(self, breaks=[e for e in self.breaks if any(name in workloads for name in e.workloads)])
 
     def explains(self, mistake: Mistake) -> bool:
-        """Whether a failure of the change says more than a mistake that the new version shows by itself.
+        """Whether the drill says more than a mistake that the new version shows by itself.
 
-        A mistake that fails yields only to a lost name, so that accepting something else cannot hide it.
+        A warning stands only for a warning. A mistake that fails yields only to a lost name, so that accepting
+        something else cannot hide it.
         """
-        own = FlawKey((mistake.code,), mistake.objects)
-        is_certain = mistake.consequence is Consequence.FAILS
-        others = (e for e in self.breaks if not e.warns and (not is_certain or e.diagnostic.code == _LOST_NAME))
+        own, others = FlawKey((mistake.code,), mistake.objects), self.breaks
+        if mistake.consequence is not Consequence.WARNS:
+            others = [each for each in others if not each.warns]
+        if mistake.consequence is Consequence.FAILS:
+            others = [each for each in others if each.diagnostic.code == _LOST_NAME]
         return any(own.matches(key) for each in others for key in each.keys)
 
     def beside(self, judgement: JudgedResult, diagnostics: Sequence[Diagnostic], gaps: Sequence[Gap]) -> Breakage:

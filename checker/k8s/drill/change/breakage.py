@@ -15,16 +15,19 @@ from clusterproof.checker.k8s.drill.change.unchecked import touched_unread
 from clusterproof.checker.k8s.drill.model.outcome import FOREVER
 from clusterproof.checker.k8s.drill.report.diagnostics import diagnostics_of
 from clusterproof.checker.k8s.drill.report.note_diagnostics import note_diagnostic
-from clusterproof.checker.k8s.drill.report.notes import note_answer
+from clusterproof.checker.k8s.drill.report.notes import note_answer, says
 from clusterproof.checker.k8s.drill.rules.table import OF_A_CHANGE
 from clusterproof.checker.k8s.events.catalogue import CHANGE
 from clusterproof.checker.k8s.mistakes.describing import Describer
+from clusterproof.checker.k8s.mistakes.notes import Severity
 from clusterproof.checker.k8s.mistakes.rules.changes import lost_name
+from clusterproof.checker.render.fixes import FIX
 from clusterproof.checker.reports.conclusion.answers import Answer, alerts
 from clusterproof.checker.reports.conclusion.breakage import Break, Breakage
 from clusterproof.checker.reports.conclusion.reason import Reason
 from clusterproof.checker.reports.diagnostics.diagnostic import Diagnostic, FlawKey, Level
 from clusterproof.checker.reports.diagnostics.news import no_answer
+from clusterproof.checker.results.mistake import Consequence, Mistake
 from clusterproof.event_names import shown_event
 from clusterproof.groups import grouped
 from clusterproof.models.kubernetes.api.manifests import is_workload
@@ -89,12 +92,22 @@ def _of_notes(found: ChangeResult, answers: Sequence[Answer]) -> Iterator[Break]
             continue
         elif not note.accepted:
             answer = attrs.evolve(answer, state="warning")
-        diagnostic = note_diagnostic([note], found.result)
-        yield Break(
-            diagnostic=diagnostic if answer.fails else attrs.evolve(diagnostic, level=Level.WARNING),
-            answers=[attrs.evolve(answer, codes=(note.rule,))],
+        mistake = Mistake(
+            code=note.rule,
+            consequence=Consequence.FAILS if note.severity in (Severity.ERROR, Severity.MISTAKE) else Consequence.WARNS,
+            objects=tuple(answer.objects),
             workloads=describer.workloads(note),
+            title=answer.cause,
+            text=says(note),
+            fix=answer.change,
         )
+        diagnostic = attrs.evolve(
+            note_diagnostic([note], found.result),
+            level=Level.ERROR if answer.fails else Level.WARNING,
+            details=((FIX, mistake.fix),) if mistake.fix else (),
+        )
+        answer = attrs.evolve(answer, codes=(note.rule,))
+        yield Break(diagnostic=diagnostic, answers=[answer], workloads=mistake.workloads, mistake=mistake)
 
 
 def _of_cells(found: ChangeResult, answers: Sequence[Answer]) -> Iterator[Break]:

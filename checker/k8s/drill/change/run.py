@@ -39,6 +39,7 @@ from clusterproof.checker.k8s.mistakes.changes.lost_names import LostName, lost_
 from clusterproof.checker.k8s.mistakes.notes import Note
 from clusterproof.checker.k8s.mistakes.rules.changes import lost_name, refused_update
 from clusterproof.checker.k8s.mistakes.rules.lost_services import never_answers, wrong_selector
+from clusterproof.checker.k8s.mistakes.rules.reading import missing_backend
 from clusterproof.checker.reports.conclusion.acceptance import expired, with_accepted
 from clusterproof.checker.reports.conclusion.answers import Answer, findings
 from clusterproof.checker.request.inputs import Inputs
@@ -208,14 +209,7 @@ class ChangePlan:
         facts = attrs.evolve(plan.facts, change=self.change, lost=self.lost, rows=rows)
         diagnosed = {row.name for row in ordinary.all_rows if row.broken and row.name in stopped}
         own = [note for rule in OF_A_CHANGE for note in rule.notes(facts) if not _repeats_an_outage(note, diagnosed)]
-        explained = {(each.objects[0], each.objects[1].name) for each in own if each.rule == "lost-name"}
-        repeated = {(each.rule, each.objects) for each in own}
-        notes = [
-            each
-            for each in ordinary.notes
-            if (each.rule, each.objects) not in repeated
-            if each.rule != "missing-backend" or not _is_resolved(each, explained, self.change.after)
-        ]
+        notes = [each for each in ordinary.notes if not _is_superseded(each, own, self.change.after)]
         replaced = {note_answer(each).key for each in ordinary.notes} - {note_answer(each).key for each in notes}
         answers = [each for each in answers if each.key not in replaced]
         result = plan.with_notes(attrs.evolve(result, answers=[*applied, *answers], notes=notes), own)
@@ -338,10 +332,16 @@ def _repeats_an_outage(note: Note, diagnosed: Collection[str]) -> bool:
     return note.rule in (wrong_selector.name, never_answers.name) and str(note.objects[0]) in diagnosed
 
 
-def _is_resolved(note: Note, explained: Collection[tuple[Ref, str]], after: Manifests) -> bool:
-    """Whether a note on a missing backend is superseded: a lost name says more, or the Service stays in the cluster."""
+def _is_superseded(note: Note, of_change: Sequence[Note], after: Manifests) -> bool:
+    """Whether the change says more than a note on the new version, or keeps a missing backend in the cluster."""
+    if any((each.rule, each.objects) == (note.rule, note.objects) for each in of_change):
+        return True
+    lost = (each for each in of_change if (each.rule, each.feared) == (lost_name.name, note.rule))
+    said = (each for each in lost if each.is_failure or note.rule == missing_backend.name)
+    if any((each.objects[0], each.objects[1].name) == (note.objects[0], note.objects[1].name) for each in said):
+        return True
+    if note.rule != missing_backend.name:
+        return False
     route, name = note.objects[0], note.objects[1].name
     has_ports = any(each.part == name and each.flaw is Flaw.MISSING_PORT for each in after.remarks)
-    return (route, name) in explained or (
-        not has_ports and Ref("Service", name, route.namespace) in map(Ref.to, after.services)
-    )
+    return not has_ports and Ref("Service", name, route.namespace) in map(Ref.to, after.services)

@@ -23,7 +23,7 @@ _FIRST_KINDS = ("Namespace", "PersistentVolumeClaim", "StatefulSet", "Deployment
 def not_checked(review: Review, limit: int) -> list[str]:
     """The parts of the line, the largest gaps first. limit: the most names in one part."""
     scope = review.scope
-    parts = _environments(scope)
+    parts = _environments(scope, scope.unreadable)
     parts += (f"environment {name} (removed)" for name in scope.removed)
     parts += _files(scope, (each for each in scope.ledger if each.claim.use not in (Use.READ, Use.NO_MANIFEST)), limit)
     for found in review.shown.values():
@@ -37,7 +37,8 @@ def touched_unread(review: Review) -> list[str]:
     Unlike `not_checked`, it has nothing that every change would bring, and no field that only a container can test.
     """
     scope = review.scope
-    parts = _environments(scope) if any(each.claim.use is not Use.NO_MANIFEST for each in scope.ledger) else []
+    doubtful = (each for each in scope.unreadable if each not in (*scope.unaffected, *scope.unanswered))
+    parts = _environments(scope, doubtful) if any(e.claim.use is not Use.NO_MANIFEST for e in scope.ledger) else []
     parts += _files(scope, (each for each in scope.ledger if each.is_news), MAX_LISTED)
     for found in review.shown.values():
         change = found.change
@@ -47,8 +48,8 @@ def touched_unread(review: Review) -> list[str]:
     return [*dict.fromkeys(parts)]
 
 
-def _environments(scope: Scope) -> list[str]:
-    return [f"environment {name} (neither version can be read: {why})" for name, why in scope.unreadable.items()]
+def _environments(scope: Scope, names: Iterable[str]) -> list[str]:
+    return [f"environment {name} (neither version can be read: {scope.unreadable[name]})" for name in names]
 
 
 def _files(scope: Scope, entries: Iterable[Entry], limit: int) -> Iterator[str]:

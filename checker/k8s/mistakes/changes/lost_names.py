@@ -35,7 +35,7 @@ _WITHOUT_A_NAME = (Origin.NAME, Origin.DNS, Origin.WEBHOOK, Origin.REGISTRY, Ori
 """The dependencies for which no setting of the workload names the Service."""
 
 _NO_REFERENCE = re.compile(
-    r"(?i)label|selector|^(?:metadata\.(?!annotations)|status\.)|(?:containers|volumes|mounts|ports)\.name$"
+    r"(?i)label|selector|^(?:metadata\.(?!annotations)|status\.)|(?:containers|volumes|mounts|ports)\.name$|\.image$"
 )
 """The fields that repeat a name without needing its object."""
 

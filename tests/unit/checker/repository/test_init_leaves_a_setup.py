@@ -126,7 +126,7 @@ def test_a_source_that_cannot_be_rendered_stays(files, source, reason, is_minor)
     assert reason in screen.partition(f"These sources cannot be read:\n  {source}")[2].splitlines()[0]
     assert before == after == (0 if "optional: true" in OWN.read_text() else 2, True)
     assert ("Until then, `prove` fails" in screen) == bool(after[0])
-    assert workflow_codes("--from", "HEAD") == [after[0]]
+    assert workflow_codes("--from", "HEAD") == [0]  # no change touches it
 
 
 @pytest.mark.parametrize(

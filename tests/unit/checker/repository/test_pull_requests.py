@@ -138,7 +138,7 @@ CHANGES = {
     "a new unit fails": ({}, BROKEN, 3, "lost.yaml"),
     "a wrong path": ({}, {"cluster/b.yaml": flux("b", "apps/typo")}, 3, "no folder apps/typo"),
     "an old error": (BROKEN, {"apps/web/web.yaml": NEW_IMAGE}, 0, "Not rendered"),
-    "an old error is renamed": (BROKEN, {"cluster/b.yaml": flux("c", "apps/b")}, 0, "Not rendered"),
+    "an old error is renamed": (BROKEN, {"cluster/b.yaml": flux("c", "apps/b")}, 3, "To proceed"),
     "a file is listed twice": ({}, {LIST: "resources: [web.yaml, ./web.yaml]"}, 3, "already registered"),
     "no kind": ({}, {"apps/web/web.yaml": WEB + "---\nmetadata: {name: a}"}, 3, "missing kind"),
     "a generator's file": ({}, {LIST: FLUX[LIST] + "\nconfigMapGenerator: [{name: a, files: [b]}]"}, 3, "no file b"),
