@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from collections.abc import Callable, Hashable, Mapping, Sequence
+from collections.abc import Callable, Iterator, Mapping, Sequence
 from pathlib import Path
 
 import attrs
@@ -11,7 +11,6 @@ from attrs import Factory
 from clusterproof.checker.request.errors import UsageError
 from clusterproof.checker.request.request import DRAIN, Request
 from clusterproof.data_classes import frozen
-from clusterproof.groups import grouped
 
 
 @frozen
@@ -51,12 +50,10 @@ def covered_environments(asked: Request, expanded: Request, expand: Callable[[Re
         contents = _contents(expanded)
         for name in [each for each in names if each not in contents]:
             try:
-                contents |= _contents(expand(in_environment(asked, name))) or {name: name}
+                contents |= _contents(expand(in_environment(asked, name))) or {name: _Contents()}
             except Exception:  # noqa: BLE001 (the check of that environment reads it again, and reports the error)
-                contents[name] = name
-        # A guess may find several names for what one cluster gets, such as prod and prod-eu.
-        alike = grouped((content if guessed_in else name, name) for name, content in contents.items())
-        names = [first for first, *_ in alike.values()]
+                contents[name] = _Contents()
+        names = [*_without_repetitions(contents, are_guessed=guessed_in is not None)]
     return Covered(names, guessed_in) if names[1:] else Covered()
 
 
@@ -66,15 +63,40 @@ def guessed_folder(expanded: Request) -> Path | None:
     return None if expanded.declarations else next(folders, None)
 
 
-def _contents(expanded: Request) -> dict[str, Hashable]:
-    """What identifies each destination of an environment, by the name of its check."""
-    found = {
-        name: (name, checksum) for each in expanded.rendered.values() for name, checksum in each.destinations.items()
-    }
-    if names := destinations_of(expanded):
-        return {name: found[name.rpartition("@")[2]] for name in names}
-    name = environment_of(expanded)
-    return {name: next(iter(found.values()), name)} if name else {}
+@frozen
+class _Contents:
+    """What Flux or Argo CD deploy to one cluster in one environment."""
+
+    destination: str = ""
+    objects: frozenset[str] = frozenset()
+    has_neighbours: bool = attrs.field(default=False, eq=False)
+    """Whether the environment has further destinations."""
+
+
+def _contents(expanded: Request) -> dict[str, _Contents]:
+    """The contents of each destination of an environment, by the name of its check."""
+    found = clusters_in(expanded)
+    names = destinations_of(expanded) or filter(None, [environment_of(expanded)])
+    contents = [_Contents(name, objects, len(found) > 1) for name, objects in found.items()]
+    return dict(zip(names, contents or [_Contents()], strict=False))
+
+
+def _without_repetitions(found: Mapping[str, _Contents], *, are_guessed: bool) -> Iterator[str]:
+    """The first name, and those that add something.
+
+    A guess may find several names for what one cluster gets, such as prod and prod-eu. And what all environments share
+    may also go to the cluster of another environment, whose own check has these objects and more.
+    """
+    seen: list[_Contents] = []
+    for name, own in found.items():
+        is_remote = own.has_neighbours and own.destination != "in-cluster"  # each Argo CD calls its own cluster so
+        is_part = is_remote and any(
+            e.destination == own.destination and own.objects < e.objects for e in found.values()
+        )
+        is_copy = are_guessed and own.destination and own in seen
+        if not (seen and (is_part or is_copy)):
+            yield name
+        seen.append(own)
 
 
 def _is_about_one_cluster(asked: Request) -> bool:
@@ -99,9 +121,15 @@ def environments_of(expanded: Request) -> list[str]:
 
 def destinations_of(expanded: Request) -> list[str]:
     """A name for each destination of the environment, the one that was read first; none if it has only one."""
-    folders = (each for each in expanded.rendered.values() if each.destination)
-    names = dict.fromkeys(name for each in folders for name in (each.destination, *each.destinations))
+    names = clusters_in(expanded) if any(each.destination for each in expanded.rendered.values()) else ()
     return [at_destination(undivided_environment(expanded), each) for each in names]
+
+
+def clusters_in(expanded: Request) -> dict[str, frozenset[str]]:
+    """The `Deployed.destinations` of all folders, the one that was read first."""
+    folders = expanded.rendered.values()
+    found = {each.destination: each.destinations[each.destination] for each in folders if each.destination}
+    return found | {name: objects for each in folders for name, objects in each.destinations.items()}
 
 
 def at_destination(environment: str, destination: str) -> str:

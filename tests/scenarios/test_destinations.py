@@ -143,6 +143,49 @@ def test_a_new_cluster_leaves_the_old_one_untouched(command: str) -> None:
     assert run_command(*words).code == 1
 
 
+@pytest.mark.parametrize(
+    ("before", "after"), [("us", "https://us.invalid"), ("https://us.invalid", "us"), ("us", "ca")]
+)
+def test_a_respelled_cluster_stays_the_same(before: str, after: str) -> None:
+    """Its old flaw is known, and an update that the API server refuses still fails."""
+    files = ORIGIN | {"cart/cart.yaml": as_text(workload("cart")), "web/web.yaml": WEB + BLOCKING}
+    for folder, cluster in (("old", before), ("new", after)):
+        apps = {"apps/all.yaml": application("cart", "eu") + application("web", cluster)}
+        write({f"{folder}/{name}": text for name, text in (files | apps).items()})
+    words = ("prove", "new", "--from=old", "--event=drain", "--cores=1", "--try-fixes=off")
+    ran = run_command(*words)
+    assert (ran.code, "not read" in ran.out) == (0, False)
+
+    write({"new/web/web.yaml": as_text(workload(selector={"a": "b"}))})
+    assert "error[refused-update]" in run_command(*words).out
+
+
+def test_one_name_and_one_url_may_be_one_cluster() -> None:
+    """Then a budget meets the workload of the other spelling."""
+    apps = application("web", "eu") + application("cart", "https://eu.invalid")
+    files = {"apps/all.yaml": apps, "web/web.yaml": WEB, "cart/all.yaml": as_text(workload("cart")) + BLOCKING}
+
+    assert proved(files).code == 1
+
+
+def test_a_cluster_without_workloads_gets_valid_objects() -> None:
+    """No other environment would read them."""
+    apps = application("web", "eu") + application("rules", "us")
+    files = {"apps/all.yaml": apps, "web/web.yaml": WEB, "rules/a.yaml": as_text(budget(minAvailable=[]))}
+
+    assert proved(files | {"clusterproof.yaml": "sources: [apps]"}).code == 2
+
+
+def test_a_shared_application_makes_no_further_environment() -> None:
+    """The cluster green belongs to staging, although production's shared Application goes there, too."""
+    clusters = {"prod": "blue", "staging": "green"}
+    apps = "".join(application(f"web/envs/{stage}", cluster) for stage, cluster in clusters.items())
+    apps += "".join(application("cart", each).replace('"cart", "n', f'"cart-{each}", "n') for each in clusters.values())
+    files = {f"web/envs/{each}/web.yaml": WEB for each in clusters} | {"cart/cart.yaml": as_text(workload("cart"))}
+
+    assert proved(files | {"apps/all.yaml": apps}).out.startswith("PASSED in 2 environments: prod@blue, staging.")
+
+
 def test_two_names_for_what_one_cluster_gets_are_one_environment() -> None:
     """Argo CD deploys both overlays from the folder prod, so the name prod-eu adds nothing."""
     overlays = {f"web/overlays/prod-{each}/web.yaml": as_text(workload(each)) for each in ("eu", "us")}

@@ -71,7 +71,7 @@ def test_a_shared_source_is_in_no_environment() -> None:
 def test_only_findings_fail_a_further_guess() -> None:
     """An invalid object there is named, hides no finding, and fails with --strict or in the default environment."""
     ran = proved(STAGES | {"envs/dev/cart.yaml": INVALID})
-    assert (ran.code, "cart" in rows(ran)[1][2], "1 part was not read" in ran.out.splitlines()[0]) == (0, True, True)
+    assert (ran.code, "cart" in rows(ran)[0][2], "1 part was not read" in ran.out.splitlines()[0]) == (0, True, True)
 
     assert proved({}, "--strict").code == proved({}, "--environment=dev").code == 2
     assert proved({"envs/dev/budget.yaml": BLOCKING}).code == 1
@@ -85,10 +85,27 @@ def test_a_baseline_keeps_the_environments_apart() -> None:
     assert proved({"envs/dev/budget.yaml": BLOCKING}, "--baseline=known.txt").code == 1
 
 
+@pytest.mark.parametrize("broken", [{"kustomization.yaml": "resources: [gone.yaml]"}, {"web.yaml": INVALID}])
+def test_a_change_answers_for_a_further_guess(broken: dict[str, str]) -> None:
+    """What it makes unreadable there fails the gate."""
+    write({f"{folder}/{name}": text for folder in ("old", "new") for name, text in STAGES.items()})
+    ran = proved({f"new/envs/dev/{name}": text for name, text in broken.items()}, "new", "--from=old")
+
+    assert (ran.code, ran.out.startswith("NO ANSWER")) == (2, True)
+
+
+def test_a_workload_without_pods_is_named_in_its_row() -> None:
+    """The joined screen has no other place for it."""
+    ran = proved(STAGES | {"envs/dev/web.yaml": as_text(workload(replicas=0))})
+
+    assert rows(ran)[1] == ("PASSED", "envs/dev", "no pods for web")
+
+
 def test_an_unreadable_environment_hides_no_other() -> None:
     """As the default one it has no answer, and as a further one it is named."""
     broken = "resources: [gone.yaml]\n"
     ran = proved({"a/envs/prod/web.yaml": WEB, "a/envs/dev/kustomization.yaml": broken}, "a")
+    assert ran.out.startswith("PASSED in 1 of 2 environments: prod.")
     assert (ran.code, [row[:2] for row in rows(ran)]) == (0, [("PASSED", "a/envs/prod"), ("NOT READ", "dev")])
 
     ran = proved({"b/envs/dev/web.yaml": WEB + BLOCKING, "b/envs/prod/kustomization.yaml": broken}, "b")

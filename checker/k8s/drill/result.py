@@ -102,7 +102,7 @@ class DrillResult:
     @property
     def fails_only_for_findings(self) -> bool:
         """Whether it is about a further guessed environment, so that what is missing is only named."""
-        return self.request is not None and self.request.is_further_guess and not self.is_strict
+        return self.request is not None and self.request.is_further_guess
 
     @property
     def is_refused(self) -> bool:

@@ -4,15 +4,16 @@ from __future__ import annotations
 
 import os
 from collections import Counter
-from collections.abc import Iterator, Sequence
+from collections.abc import Iterator, Mapping, Sequence
 from typing import TYPE_CHECKING
 
 from attrs import evolve, field
 
 from clusterproof.checker.reports.conclusion.answers import is_expected
 from clusterproof.checker.reports.conclusion.report_data import ReportData
+from clusterproof.checker.reports.conclusion.unread import errors_of
 from clusterproof.checker.reports.diagnostics.diagnostic import Diagnostic, Level
-from clusterproof.checker.reports.diagnostics.news import NO_ANSWER, NOT_READ
+from clusterproof.checker.reports.diagnostics.news import NO_ANSWER, NOT_READ, REFUSED
 from clusterproof.checker.request.omissions import summary, unread_count
 from clusterproof.checker.results.cell import MAY_WAIT, NONE_FOUND, SIMULATED
 from clusterproof.data_classes import frozen
@@ -26,6 +27,7 @@ if TYPE_CHECKING:
 WORDS = FAILED, UNANSWERED, PASSED, UNREAD, SKIPPED = "FAILED", "NO ANSWER", "PASSED", "NOT READ", "SKIPPED"
 """What a row begins with, in the order of the rows."""
 MAX_NAMES = 2
+_UNREAD = (NOT_READ, REFUSED)
 _NO_PROOF = {MAY_WAIT: MAY_WAIT, SIMULATED: "only simulated", NONE_FOUND: "without a proof"}
 
 
@@ -45,7 +47,7 @@ class SourceRow:
 
 def source_rows(outcome: ReportData, diagnostics: Sequence[Diagnostic]) -> list[SourceRow]:
     """The rows of the sources that have workloads, findings or unread parts; none unless there is a table."""
-    if not (outcome.has_table and outcome.sources):
+    if not ((outcome.has_table or outcome.has_no_pods) and outcome.sources):
         return []
     from clusterproof.checker.reports.conclusion.sources import concerned  # loads the model
 
@@ -57,7 +59,7 @@ def source_rows(outcome: ReportData, diagnostics: Sequence[Diagnostic]) -> list[
         own = [each for each in outcome.sources if any(omission in unit.omitted for unit in each.units)]
         return own or concerned(outcome.sources, (), omission.source.file if omission.source else "")
 
-    found = grouped((source, each) for each in diagnostics if each.code != NOT_READ for source in about(each))
+    found = grouped((source, each) for each in diagnostics if each.code not in _UNREAD for source in about(each))
     missing = (each for each in outcome.omitted if each.is_unread and (each in outcome.errors or not outcome.since))
     unread = grouped((source, each) for each in missing for source in lacking(each))
     remote = [e for e in unread if e not in found and not _has_cells(e, outcome) and _need_fetch(unread[e])]
@@ -67,11 +69,17 @@ def source_rows(outcome: ReportData, diagnostics: Sequence[Diagnostic]) -> list[
         text = _unread_words([one for each in remote for one in unread[each]], "")
         rows.append(SourceRow(word=UNREAD, name=_common_name([each.name for each in remote]), text=text))
     is_explained = any(each.word in (FAILED, UNANSWERED) for each in rows) or outcome.errors
-    is_open = any(e.level is Level.ERROR and e.code not in (NO_ANSWER, NOT_READ) and not about(e) for e in diagnostics)
+    is_open = any(e.level is Level.ERROR and e.code not in (NO_ANSWER, *_UNREAD) and not about(e) for e in diagnostics)
     if outcome.conclusion.passes or (is_explained and not is_open):
         return rows
     word, why = outcome.conclusion.word, outcome.conclusion.reason.words  # that may be due to any source
     return [evolve(e, word=word, text=f"{e.text}; {why}") if e.word == PASSED else e for e in rows]
+
+
+def skipped_rows(skipped: Mapping[str, str]) -> list[SourceRow]:
+    """One row for each reason why a guess has left out sources. skipped: the reason of each."""
+    names = grouped((why, name) for name, why in skipped.items())
+    return [SourceRow(word=SKIPPED, name=listed(own, MAX_NAMES), text=why) for why, own in names.items()]
 
 
 def _has_cells(source: CheckedSource, outcome: ReportData) -> bool:
@@ -97,7 +105,7 @@ def _row(
         word, parts = FAILED, [*_error_words(errors, source, outcome)]
     elif not (parts := [*_passed_words(source, outcome)]):
         word = UNREAD
-    elif is_open or any(each in outcome.errors for each in unread):
+    elif is_open or any(each in errors_of(outcome.subject) for each in unread):
         word = UNANSWERED
     else:
         word = PASSED
@@ -120,7 +128,10 @@ def _error_words(errors: Sequence[Diagnostic], source: CheckedSource, outcome: R
 def _passed_words(source: CheckedSource, outcome: ReportData) -> Iterator[str]:
     """The number of workloads, and what keeps them from a plain proof; nothing without workloads."""
     cells = [each for each in outcome.asked_cells if each.workload in source.objects]
+    parked = [outcome.terminal.names.sentence(each) for each in outcome.without_pods if each in source.objects]
+    without_pods = [f"no pods for {some_of(parked, MAX_NAMES)}"] if parked else []
     if not cells:
+        yield from without_pods
         return
     count = counted(len({each.workload for each in cells}), "affected workload" if outcome.since else "workload")
     yield f"{count}, with default values" if any(each.has_default_values for each in source.units) else count
@@ -129,6 +140,7 @@ def _passed_words(source: CheckedSource, outcome: ReportData) -> Iterator[str]:
     remarks |= {(each.about, f"with {each.state} findings") for each in own if is_expected(each)}
     remarks |= {(each.about, "UNDETERMINED") for each in own if each.state == "no answer"}
     yield from (f"{number:,} {words}" for words, number in sorted(Counter(words for _, words in remarks).items()))
+    yield from without_pods
 
 
 def _unread_words(omitted: Sequence[Omission], source: str) -> str:

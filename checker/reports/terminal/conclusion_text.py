@@ -9,13 +9,14 @@ from clusterproof.checker.reports.conclusion.headline import first_line, last_li
 from clusterproof.checker.reports.conclusion.reason import Reason
 from clusterproof.checker.reports.conclusion.report_data import ReportData
 from clusterproof.checker.reports.conclusion.room_answer import room_answer
-from clusterproof.checker.reports.conclusion.source_rows import SourceRow, source_rows
+from clusterproof.checker.reports.conclusion.source_rows import SourceRow, skipped_rows, source_rows
 from clusterproof.checker.reports.diagnostics.diagnostic import Diagnostic
 from clusterproof.checker.reports.terminal.event_table import fits_a_screen, meaning
 from clusterproof.checker.reports.terminal.first_screen import scope_rows, unbroken_properties
 from clusterproof.checker.reports.terminal.invariants import invariants_line
 from clusterproof.checker.reports.terminal.passages import passages
 from clusterproof.checker.reports.terminal.property_answers import property_answers
+from clusterproof.checker.request.omissions import skipped_sources
 from clusterproof.checker.results.cell import LIMITED, NONE_FOUND
 from clusterproof.checker.results.verdict import Verdict
 from clusterproof.data_classes import frozen
@@ -47,9 +48,9 @@ def conclusion_text(outcome: ReportData, diagnostics: Sequence[Diagnostic]) -> C
     sentences = (
         answer_sentences(outcome, has_table=fits_a_screen(outcome)) if is_cluster else unbroken_properties(outcome)
     )
-    rows = source_rows(outcome, diagnostics)
+    rows, folders = source_rows(outcome, diagnostics), outcome.subject.inputs.folders if outcome.subject.inputs else ()
     return ConclusionText(
-        rows=tuple(rows) if rows[1:] else (),
+        rows=(*rows, *skipped_rows(skipped_sources(folders))) if rows[1:] else (),
         headline=first_line(outcome, diagnostics) if is_cluster else _headline(outcome),
         sentences=tuple(map(names.sentence, filter(None, sentences))),
         passages=as_passages(passages(outcome) if is_cluster else scope_rows(outcome), names),

@@ -13,7 +13,7 @@ from clusterproof.wording import counted
 MAX_ROWS = 6
 """The limit for each word, so that the errors stay on the first screen."""
 MAX_NAME_WIDTH = 36
-"""A longer name moves the text of its own row only."""
+"""A longer name has a line of its own."""
 
 
 def first_rows(rows: Iterable[SourceRow], *, is_whole: bool = False) -> Iterator[SourceRow]:
@@ -34,6 +34,9 @@ def source_table(rows: Iterable[SourceRow], terminal: Terminal, *, is_whole: boo
     word_width = max((len(each.word) for each in shown), default=0)
     name_width = max((len(each.name) for each in shown if len(each.name) <= MAX_NAME_WIDTH), default=0)
     for each in shown:
-        heading = f"  {each.word:<{word_width}}  {printable(each.name):<{name_width}}  "
-        first, *rest = terminal.row(heading, printable(each.text), len(heading))
-        yield from (first.replace(each.word, terminal.paint(each.word, each.word), 1), *rest)
+        start, column = f"  {terminal.paint(each.word, each.word)}{'':<{word_width - len(each.word)}}  ", word_width + 4
+        lines = terminal.row("", printable(each.text), column + name_width + 2)
+        if len(each.name) > name_width:
+            yield from (start + printable(each.name), *filter(None, lines))
+        else:
+            yield from (f"{start}{printable(each.name):<{name_width}}  {lines[0].lstrip()}", *lines[1:])

@@ -14,6 +14,7 @@ from clusterproof.checker.k8s.events.catalogue import CHANGE
 from clusterproof.checker.k8s.mistakes.changes.rollouts import has_new_template
 from clusterproof.checker.k8s.mistakes.wording import some_names
 from clusterproof.checker.reports.conclusion.answers import alerts, findings
+from clusterproof.checker.repository.units import Skipped
 from clusterproof.checker.results.mistake import ORDER_CODES, VALIDATION_CODES
 from clusterproof.data_classes import frozen
 from clusterproof.models.kubernetes.api.refs import Ref
@@ -64,7 +65,13 @@ def tried_in(found: ChangeResult) -> Tried:
     own = [ref for ref, each in sent.items() if not each.made_by]
     validated = [ref for ref in own if (sent[ref].api_version, ref.kind) in READERS]
     changed = {*sent, *change.unread}
-    deployers = {ref: each for ref, each in change.new.deployers.items() if not changed.isdisjoint((ref, *each.inputs))}
+    skipped = (item for each in change.new.folders.values() for item in each.skipped.items())
+    elsewhere = {(unit.kind, unit.name) for unit, why in skipped if why is Skipped.DESTINATION}
+    deployers = {
+        ref: each
+        for ref, each in change.new.deployers.items()
+        if (ref.kind, ref.name) not in elsewhere and not changed.isdisjoint((ref, *each.inputs))
+    }
     naming = {*(ref for ref, _, _ in pods_in(change.after)), *(Ref.to(e.by) for e in routes(change.after.written))}
     # A known mistake fails no run, but nothing may be said to work in spite of it.
     notes = [*found.notes, *(each for each in found.result.notes if each.objects and each.objects[0] in sent)]

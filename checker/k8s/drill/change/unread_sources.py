@@ -6,6 +6,7 @@ from pathlib import Path
 from clusterproof.checker.k8s.drill.change.ledger import YAML, Entry, Use, is_unrelated
 from clusterproof.checker.k8s.mistakes.changes.comparison import Change
 from clusterproof.checker.reports.conclusion.gaps import Gap
+from clusterproof.checker.repository.environments import PRODUCTION, stage_of
 from clusterproof.checker.repository.units import Rendered, Skipped, Unit
 from clusterproof.checker.request.omissions import sentence
 from clusterproof.data_classes import frozen
@@ -85,7 +86,7 @@ def unanswered(
     found: dict[str, tuple[UnreadSource, list[Path]]] = {}
     for entry in ledger:
         own = [each for each in sources if _uses(each, entry, top, values)]
-        if not own and _may_feed_anything(entry):
+        if not own and _may_feed_anything(entry, top):
             own = sorted((each for each in sources if each.is_local), key=lambda each: -_likeness(each, entry, top))
         if own:
             found.setdefault(own[0].environment, (own[0], []))[1].append(entry.file)
@@ -104,11 +105,13 @@ def _uses(source: UnreadSource, entry: Entry, top: Path, values: Collection[Path
     return is_own and (not is_at_top or file.suffix in _OF_SOURCES)
 
 
-def _may_feed_anything(entry: Entry) -> bool:
+def _may_feed_anything(entry: Entry, top: Path) -> bool:
     """Whether it is a YAML file that nothing has read, and that nobody has ruled out."""
     claim = entry.claim
     is_loose = claim.use in (Use.UNUSED, Use.COMMAND) or claim.skipped in (Skipped.UNUSED, Skipped.VARIANT)
-    return is_loose and entry.file.suffix in YAML and not is_unrelated(entry.file)
+    # A folder test beside prod is an environment.
+    is_stage = entry.file.parts[0] == "test" and any(stage_of(each.name) == PRODUCTION for each in top.iterdir())
+    return is_loose and entry.file.suffix in YAML and (is_stage or not is_unrelated(entry.file))
 
 
 def _likeness(source: UnreadSource, entry: Entry, top: Path) -> int:
