@@ -54,7 +54,7 @@ def system_from(
         manifests: one or several of: a file, a folder, a text of YAML, an object as a dict, a `Chart`.
             A kustomization.yaml is rendered. A clusterproof.yaml gives its sources, nodes, scope and needs.
         environment, values, kinds, fetch, run_commands: as the options with these names. Without the first two, the
-            folder of a chart gets its default values, unless it has several environments.
+            folder of a chart gets its default values, unless it has values for a stage.
         group: the only objects of the manifests to use, such as `["Deployment/web", "Service/web"]`.
         namespace, nodes, cluster, needs: as in a check file; see docs/reference/configuration.md.
         events: `"all"`, or some such as `["rollout"]`, from which `check` and `explore` demand recovery. Default: all,

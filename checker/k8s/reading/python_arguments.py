@@ -103,12 +103,12 @@ class _Arguments:
         )
 
     def as_chart(self, manifest: object) -> Chart | None:
-        """The chart with its default values, if a manifest is the path of one without several environments."""
+        """The chart with its default values, if a manifest is the path of one without environments."""
         if not (isinstance(manifest, str | os.PathLike) and os.path.isfile(self.directory / manifest / CHART_FILE)):  # noqa: PTH113 (never raises)
             return None
         folder = self.directory / manifest
         declared = environments_of(own_request(str(folder), Request()) or Request())
-        return None if declared[1:] or len(values_of(folder)) > 1 else Chart(manifest)
+        return None if declared[1:] or values_of(folder) else Chart(manifest)
 
     def name_of(self, manifest: object, place: str) -> object:
         """The name under which an object or a text of YAML is now among `texts`. A path is its own name."""
