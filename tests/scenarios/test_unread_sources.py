@@ -66,6 +66,7 @@ CHANGES: dict[str, tuple[Files, Files, int]] = {
     "the values of helmfile": (HELMFILE, {"env/a.yaml": "a: 2"}, 3),
     "other files beside helmfile": (HELMFILE, dict.fromkeys((*UNRELATED, "main.go"), "a: 1"), 0),
     "a manifest beside helmfile": (HELMFILE, {"k8s/web.yaml": NEW_IMAGE}, 0),
+    "a skipped manifest beside helmfile": (HELMFILE, {"old/web.yaml": NEW_IMAGE}, 0),
     "the default environment is unread": (BY_ENVIRONMENT, {"k8s/web.yaml": NEW_IMAGE}, 0),
     "and is touched": (BY_ENVIRONMENT, {"charts/mail/values.yaml": "a: 1"}, 3),
     "a further environment is unread": (REVERSED, {"k8s/web.yaml": NEW_IMAGE}, 0),

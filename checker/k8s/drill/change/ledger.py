@@ -252,6 +252,11 @@ def _may_be_input(trees: Trees, name: Path, claim: Claim) -> bool:
     return not {*SUFFIXES}.isdisjoint(name.suffixes) and any(map(_OBJECT.search, contents))
 
 
+def is_manifest(top: Path, name: Path) -> bool:
+    """Whether a file of a version is an object. Values have objects only further down."""
+    return bool(re.search(rb"(?m)^apiVersion:", _content(Border(top), name) or b""))
+
+
 def is_unrelated(name: Path) -> bool:
     """Whether the relative path of a file shows that no deployment is made from it."""
     is_hidden = any(each.startswith(".") and each not in HIDDEN_MANIFESTS for each in name.parts)

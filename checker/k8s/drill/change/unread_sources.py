@@ -3,14 +3,14 @@
 from collections.abc import Collection, Iterator, Sequence
 from pathlib import Path
 
-from clusterproof.checker.k8s.drill.change.ledger import YAML, Entry, Use, is_unrelated
+from clusterproof.checker.k8s.drill.change.ledger import YAML, Entry, Use, is_manifest, is_unrelated
 from clusterproof.checker.k8s.mistakes.changes.comparison import Change
 from clusterproof.checker.reports.conclusion.gaps import Gap
 from clusterproof.checker.repository.environments import PRODUCTION, stage_of
 from clusterproof.checker.repository.units import Rendered, Skipped, Unit
 from clusterproof.checker.request.omissions import sentence
 from clusterproof.data_classes import frozen
-from clusterproof.models.kubernetes.api.omissions import Omission
+from clusterproof.models.kubernetes.api.omissions import Omission, Reason
 from clusterproof.wording import listed
 
 MAX_FILES = 10
@@ -33,6 +33,8 @@ class UnreadSource:
     """The file of its object of Flux or Argo CD, if the change edits that very object."""
     is_local: bool = True
     """Whether it is in the repository, so that it may use any file there."""
+    is_tool: bool = False
+    """Whether it needs a tool such as Terraform. A loose manifest cannot be its values."""
 
 
 def excused_omissions(change: Change) -> list[Omission]:
@@ -64,6 +66,7 @@ def unread_sources(environment: str, change: Change) -> Iterator[UnreadSource]:
                 values=values_of(unit),
                 changed_deployer=deployer if is_edited else None,
                 is_local=bool(local),
+                is_tool=gaps[0].reason is Reason.TOOL,
             )
 
 
@@ -87,7 +90,8 @@ def unanswered(
     for entry in ledger:
         own = [each for each in sources if _uses(each, entry, top, values)]
         if not own and _may_feed_anything(entry, top):
-            own = sorted((each for each in sources if each.is_local), key=lambda each: -_likeness(each, entry, top))
+            fed = (each for each in sources if each.is_local and not (each.is_tool and is_manifest(top, entry.file)))
+            own = sorted(fed, key=lambda each: -_likeness(each, entry, top))
         if own:
             found.setdefault(own[0].environment, (own[0], []))[1].append(entry.file)
     return found
