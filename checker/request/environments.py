@@ -46,15 +46,25 @@ def covered_environments(asked: Request, expanded: Request, expand: Callable[[Re
     guessed_in = guessed_folder(expanded)
     if wanted := asked.rendering.environment:
         names = [] if wanted in names else destinations_of(expanded)
-    elif any(each.may_have_destinations for each in expanded.rendered.values()):
-        contents = _contents(expanded)
-        for name in [each for each in names if each not in contents]:
-            try:
-                contents |= _contents(expand(in_environment(asked, name))) or {name: _Contents()}
-            except Exception:  # noqa: BLE001 (the check of that environment reads it again, and reports the error)
-                contents[name] = _Contents()
-        names = [*_without_repetitions(contents, are_guessed=guessed_in is not None)]
-    return Covered(names, guessed_in) if names[1:] else Covered()
+    covered = Covered(names, guessed_in)
+    if not wanted and any(each.uses_gitops for each in expanded.rendered.values()):
+        covered = _as_deployed(covered, asked, expanded, expand)
+    return covered if covered.names[1:] else Covered()
+
+
+def _as_deployed(found: Covered, asked: Request, first: Request, expand: Callable[[Request], Request]) -> Covered:
+    """The environments as Flux and Argo CD make them. That is known only when each has been read."""
+    contents, read = _contents(first), dict[str, Request]()
+    for name in [each for each in found.names if each not in contents]:
+        try:
+            read[name] = expand(in_environment(asked, name))
+        except Exception:  # noqa: BLE001 (the check of that environment reads it again, and reports the error)
+            contents[name] = _Contents()
+            continue
+        if not found.are_guessed or any(each.has_own_sources for each in read[name].rendered.values()):
+            contents |= _contents(read[name]) or {name: _Contents()}
+    names = [*_without_repetitions(contents, are_guessed=found.are_guessed)]
+    return attrs.evolve(found, names=names, expanded={name: read[name] for name in names if name in read})
 
 
 def guessed_folder(expanded: Request) -> Path | None:

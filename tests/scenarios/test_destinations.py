@@ -6,7 +6,7 @@ from pathlib import Path
 
 import pytest
 from support.harness.commands import Ran, run_command
-from support.kubernetes.builder import as_text, budget, workload
+from support.kubernetes.builder import as_text, budget, thing, workload
 from unit.checker.repository.repositories import ARGO, URL, custom, flux, write
 
 from clusterproof.testing import PropertyFailed, check, system_from
@@ -196,3 +196,15 @@ def test_two_names_for_what_one_cluster_gets_are_one_environment() -> None:
     ran = proved(overlays | apps | {"web/overlays/dev/web.yaml": WEB})
 
     assert ran.out.startswith("PASSED in 3 environments: prod@eu, prod@us, dev.")
+
+
+def test_flux_decides_which_environments_exist() -> None:
+    """An overlay is part of the cluster that deploys it, and a folder without deployers adds no retired workload."""
+    stages = ("production", "staging")
+    files = {f"clusters/main/{each}/apps.yaml": flux("apps", f"apps/overlays/{each}") for each in stages}
+    files |= {f"apps/overlays/{each}/web.yaml": WEB for each in stages}
+    files |= {"clusters/bots/kustomization.yaml": "resources: [a.yaml]", "apps/retired/all.yaml": WEB + BLOCKING}
+    files["clusters/bots/a.yaml"] = as_text(thing("ConfigMap", "a"))
+
+    assert proved(files).out.startswith("PASSED in 2 environments: ")
+    assert proved({"apps/overlays/dev/web.yaml": WEB + BLOCKING}).code == 1, "somebody may apply that overlay by hand"
