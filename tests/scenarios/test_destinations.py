@@ -164,8 +164,9 @@ def test_one_name_and_one_url_may_be_one_cluster() -> None:
     """Then a budget meets the workload of the other spelling."""
     apps = application("web", "eu") + application("cart", "https://eu.invalid")
     files = {"apps/all.yaml": apps, "web/web.yaml": WEB, "cart/all.yaml": as_text(workload("cart")) + BLOCKING}
+    ran = proved(files)
 
-    assert proved(files).code == 1
+    assert (ran.code, "one cluster for eu and eu.invalid" in ran.screen) == (1, True)
 
 
 def test_a_cluster_without_workloads_gets_valid_objects() -> None:
