@@ -131,9 +131,8 @@ def explore(
     from clusterproof.checker.testing import conventions
 
     _require_system(system)
-    properties = _names(properties)
     _require_count(examples)
-    profile = profile or conventions.default_profile()
+    properties, profile = _names(properties), profile or conventions.default_profile()
     seed = conventions.default_seed(profile) if seed is None else seed
     notes = [row("seed", f"{seed}; explore(..., seed={seed}) repeats this search")]
     database = conventions.default_database() if isinstance(database, EllipsisType) else database

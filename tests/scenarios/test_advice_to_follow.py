@@ -105,7 +105,7 @@ def test_the_drill_has_the_step_where_it_is_needed(strategy: Any, steps: str | N
     ],
 )
 def test_a_change_straight_to_recreate(manager: str, rolling: Any, is_stored: bool, is_asked: bool) -> None:
-    """Only those are asked who have not taken the first step. Plain files may be applied on the server, too."""
+    """Only those are asked who have not taken the first step, also for plain files, which the server may apply."""
     labels = {"app.kubernetes.io/managed-by": manager}
     before = {"rollingUpdate": rolling} if rolling else {}
     old, new = (with_metadata(workload(strategy=e), labels=labels) for e in (before, RECREATE))

@@ -201,7 +201,8 @@ def test_no_search_reads_what_the_key_leaves_out(checkout: Checkout) -> None:
     in_the_key |= {"beside_proofs.facts", "written.facts"}  # the waits, whose limits and servers a key has
     in_the_key |= {f"{each}.made" for each in ("mixing", "scenarios", "stage", "starts", "walking")}  # only moves
     in_the_key |= {f"{each}.written" for each in ("exploring", "stage", "starts")}  # the group with its servers
-    beside_searches = {"excused.described", "spared_nodes.facts"}  # for lines of the report, and no cell
+    in_the_key |= {"plan.described"}  # the replicas, if there are none
+    beside_searches = {"spared_nodes.facts"}  # for lines of the report, and no cell
     beside_searches |= {"broken_now.described", "broken_now.facts"}  # `--from` compares what is broken now
     beside_searches |= {"playback.facts"}  # the clients of the API server, for an assumption that changes no cell
     beside_searches |= {"drains.facts"}  # unknown parts, which only add a limit to a cell that has passed

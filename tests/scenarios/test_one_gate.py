@@ -151,7 +151,7 @@ def test_a_raised_mistake_fails_in_the_json() -> None:
 
 
 def test_no_rule_of_one_version_counts_as_one_of_a_change() -> None:
-    """A module that imports a rule would add it. Only the order of an installation has both forms."""
+    """Only the order of an installation has both forms, although a module that imports a rule would add it."""
     assert [each.name for each in OF_A_CHANGE if each in OF_ONE_VERSION] == ["created-too-late"]
 
 

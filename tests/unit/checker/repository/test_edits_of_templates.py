@@ -48,7 +48,7 @@ def test_lines_that_a_named_template_prints_are_not_edited():
 
 
 def test_a_computed_value_is_not_removed():
-    """Its line has an action, and not the number. It is quoted as it is written."""
+    """Its line has an action instead of the number, and is quoted as it is written."""
     found = manifests(".Values.web.replicas", "add 1 1")
     [quoted] = quoted_field(next(each for each in found.written if each.kind == "Deployment"), "spec.replicas", ())
 
