@@ -4,7 +4,7 @@ from __future__ import annotations
 
 import hashlib
 import re
-from collections.abc import Callable, Iterator, Mapping, Sequence
+from collections.abc import Iterator, Mapping, Sequence
 from typing import Any
 
 MAX_LISTED = 4
@@ -15,6 +15,8 @@ _FREE_TEXT = re.compile(r"(?:^|\.)(?:annotations|args|binaryData|command|data|en
 """The fields in which a number may be a password."""
 HASH_DIGITS = 3
 """Enough to notice almost every change, and too few to confirm a guessed password."""
+_MASKED = "#"
+"""Stands for a value with a mask in it. Such a value has no hash, so a change of it goes unnoticed."""
 
 Recorded = Mapping[str, Mapping[str, object]]
 """By object, the values of its fields; for text that may be secret, its hash."""
@@ -28,42 +30,43 @@ def recorded_fields(applied: Sequence[Any]) -> dict[str, dict[str, object]]:
     from clusterproof.models.kubernetes.api.refs import Ref
 
     unknown = {str(Ref.to(each)) for manifests in applied for each in (*manifests.others, *manifests.custom_resources)}
-    found = _fields(applied, _maskings(applied)[0])
+    found = _fields(applied)
     for name, fields in found.items():
         is_unknown = name.split()[0] in unknown
         for path, value in fields.items():
-            if is_unknown or not _is_amount(path, value):
+            if value != _MASKED and (is_unknown or not _is_amount(path, value)):
                 fields[path] = _hash(value)[: len("#") + HASH_DIGITS]
     return found
 
 
-def _maskings(applied: Sequence[Any]) -> list[Callable[[Any], Any]]:
-    """How this release masks an object, and how earlier ones did."""
-    from clusterproof.models.kubernetes.manifests.credentials import with_one_mask
-    from clusterproof.models.kubernetes.manifests.secret_values import MASK, SecretValues
-
-    secrets = SecretValues({value for manifests in applied for value in manifests.secret_values})
-    secrets.keep_referenced_keys(each.node for manifests in applied for each in manifests.written)
-    return [lambda value: with_one_mask(secrets.masked_object(value), MASK), secrets.masked_object, lambda value: value]
-
-
-def _fields(applied: Sequence[Any], masked: Callable[[Any], Any]) -> dict[str, dict[str, object]]:
+def _fields(applied: Sequence[Any]) -> dict[str, dict[str, object]]:
+    from clusterproof.models.kubernetes.api.masks import NUMBERED_MASK
     from clusterproof.models.kubernetes.api.refs import Ref
     from clusterproof.models.kubernetes.api.written import plain
+    from clusterproof.models.kubernetes.manifests.masking.objects import masked_objects
+    from clusterproof.models.kubernetes.manifests.secret_values import MASK, SecretValues
 
-    found: dict[str, dict[str, object]] = {}
-    for number, manifests in enumerate(applied):
-        for each in manifests.written:
-            name = str(Ref.to(each)) + " (applied later)" * (number > 0)
-            found[name] = dict(_leaves("", masked(plain(each.node))))
-    return found
+    written = {
+        f"{Ref.to(each)} (applied later)" if number else str(Ref.to(each)): each.node
+        for number, manifests in enumerate(applied)
+        for each in manifests.written
+    }
+    secrets = SecretValues({value for manifests in applied for value in manifests.secret_values})
+    secrets.keep_referenced_keys(written.values())
+    return {
+        name: {
+            NUMBERED_MASK.sub(MASK, path): _MASKED if MASK in str(value) or NUMBERED_MASK.search(str(value)) else value
+            for path, value in _leaves("", masked)
+        }
+        for name, masked in zip(written, masked_objects([*map(plain, written.values())], secrets), strict=True)
+    }
 
 
 def changes_since(recorded: object, applied: Sequence[Any]) -> str:
     """Describe the changes in one line; empty if nothing has, or if the trace does not contain the old values."""
     if not (recorded and isinstance(recorded, Mapping) and all(isinstance(e, Mapping) for e in recorded.values())):
         return ""
-    lines = min(([*_changes(recorded, _fields(applied, each))] for each in _maskings(applied)), key=len)
+    lines = [*_changes(recorded, _fields(applied))]
     more = [f"and {len(lines) - MAX_LISTED} more"] if len(lines) > MAX_LISTED else []
     return "; ".join([*lines[:MAX_LISTED], *more])
 
@@ -77,8 +80,14 @@ def _changes(then: Recorded, now: Recorded) -> Iterator[str]:
         else:
             for path in dict.fromkeys((*then[name], *now[name])):
                 before, after = then[name].get(path), now[name].get(path)
-                if before != after and not (_is_hash(before) and _hash(after).startswith(str(before))):
+                if not _may_be_same(before, after):
                     yield f"{name}: {path} {_describe(path, before, after)}"
+
+
+def _may_be_same(before: object, after: object) -> bool:
+    if _MASKED in (before, after):
+        return None not in (before, after)
+    return before == after or (_is_hash(before) and _hash(after).startswith(str(before)))
 
 
 def _describe(path: str, before: object, after: object) -> str:

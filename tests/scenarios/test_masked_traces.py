@@ -4,6 +4,7 @@ from __future__ import annotations
 
 import io
 import json
+import re
 from pathlib import Path
 
 import pytest
@@ -22,7 +23,7 @@ from clusterproof.models.kubernetes.explain.catalogue.fix import pod_fix
 
 pytestmark = pytest.mark.usefixtures("in_empty_folder")
 
-MASK = "masked-credential-1"
+MASK = "masked1"
 QUESTION = "--property=service-available", "--fault=crash-container=1", "--workers=1", "--cores=1", "--out=out"
 
 
@@ -52,7 +53,7 @@ def test_only_embedded_manifests_make_a_file_private(source: str, monkeypatch: p
 
     private = sorted(each for each in Path("out").iterdir() if each.stat().st_mode & 0o777 == 0o600)
     assert private == (traces() if source == "-" else [])
-    assert all((f"postgres://shop:{MASK}@db:5432" in each.read_text()) == (source == "-") for each in traces())
+    assert all(bool(re.search(r":masked\d@db:5432", each.read_text())) == (source == "-") for each in traces())
     assert "the claim is broken again" in run_command("replay", str(traces()[-1])).out
 
 
@@ -66,12 +67,26 @@ def test_an_applied_file_gets_the_same_masks(password: str, monkeypatch: pytest.
 
     run_command("check", "check.yaml", "-f", "-", *QUESTION, "--try-fixes=off")
 
-    later = json.loads(traces()[0].read_text())["#meta"]["run"]["request"]["texts"]["later.yaml"]
-    assert (MASK in later) == (password == "hunter2")
+    texts = json.loads(traces()[0].read_text())["#meta"]["run"]["request"]["texts"]
+    first, later = (re.findall(r"masked\d@", each) for each in texts.values())
+    assert (first == later) == (password == "hunter2")
     assert "the claim is broken again" in run_command("replay", str(traces()[-1])).out
 
 
-def test_a_text_without_credentials_keeps_its_lines() -> None:
+@pytest.mark.slow
+def test_a_host_from_another_input_stays(monkeypatch: pytest.MonkeyPatch) -> None:
+    """Only the piped manifests are embedded, but their script needs the Service of a file."""
+    Path("db.yaml").write_text(as_text(workload("db"), service("db")))
+    piped = as_text(workload(pod=init("until PGPASSWORD=hunter2 psql -h db; do sleep 1; done")), service())
+    monkeypatch.setattr("sys.stdin", io.TextIOWrapper(io.BytesIO(piped.encode())))
+
+    run_command("check", "-f", "-", "-f", "db.yaml", *QUESTION, "--try-fixes=off", "--set=dependencies=on")
+
+    assert all("psql -h db;" in each.read_text() for each in traces())
+    assert "the claim is broken again" in run_command("replay", str(traces()[-1])).out
+
+
+def test_only_parsed_objects_are_embedded() -> None:
     """A password in a comment, in the logs of a dump or in its pods goes."""
     plain, logs = (
         f"# the shop\n{as_text(workload())}\n",
@@ -81,11 +96,10 @@ def test_a_text_without_credentials_keeps_its_lines() -> None:
     owner = {"apiVersion": "apps/v1", "kind": "ReplicaSet", "name": "web", "uid": "1", "controller": True}
     pod = as_text(with_metadata(bare_pod(container=env(TOKEN="hunter2")), uid="2", ownerReferences=[owner]))
 
-    found = masked_texts(
-        {"plain": plain, "pod": pod, "comment": f"# password: hunter2\n{plain}", "logs": plain + logs}, []
-    )
+    found = masked_texts({"pod": pod, "comment": f"# hunter2\n{plain}", "logs": plain + logs}, [])
 
-    assert (found["plain"], "hunter2" in str(found)) == (plain, False)
+    assert "hunter2" not in str(found)
+    assert read(found["comment"]).deployments[0].template == read(plain).deployments[0].template
 
 
 def test_a_trace_has_no_hash_of_a_password() -> None:

@@ -18,10 +18,12 @@ from clusterproof.checker.repository.fixes.documents import changed_fields, obje
 from clusterproof.checker.repository.fixes.values_to_set import values_to_set
 from clusterproof.checker.repository.plain_files import is_check_file
 from clusterproof.checker.results.diff import Diff, DiffLine, Mark
+from clusterproof.models.kubernetes.api.setters import FieldPath
 from clusterproof.models.kubernetes.api.written import WrittenObject
 from clusterproof.models.kubernetes.api.yaml_nodes import ListNode, MapNode, Node, ScalarNode, node_at
 from clusterproof.models.kubernetes.explain.catalogue.fix import Fix, Yaml
 from clusterproof.models.kubernetes.explain.catalogue.refusals import node_of, patched
+from clusterproof.models.kubernetes.manifests.masking.objects import masked_part
 from clusterproof.models.kubernetes.manifests.patches import merged
 from clusterproof.models.kubernetes.manifests.resources import leaves, value_of
 from clusterproof.models.kubernetes.manifests.secret_values import SecretValues
@@ -148,12 +150,12 @@ def _indented(lines: Iterator[DiffLine]) -> Iterator[DiffLine]:
 
 
 class _Writer:
-    """Writes the lines of a diff, without the values of Secrets and other credentials."""
+    """Writes the lines of a diff, with masks. Each `path` has the keys that lead to a value."""
 
     def __init__(self, secret_values: Collection[str]) -> None:
-        self._masked = SecretValues(set(secret_values)).masked_fields
+        self._secrets = SecretValues(set(secret_values))
 
-    def fields(self, old: MapNode, new: Mapping[str, Any]) -> Iterator[DiffLine]:
+    def fields(self, old: MapNode, new: Mapping[str, Any], path: FieldPath = ()) -> Iterator[DiffLine]:
         """The changes of a mapping."""
         for key, entry in old.entries.items():
             if key in new and new[key] == value_of(entry.node):
@@ -161,17 +163,17 @@ class _Writer:
             head = f"{flow_text(key)}:"
             if isinstance(entry.node, MapNode) and isinstance(new.get(key), Mapping):
                 yield DiffLine(Mark.KEPT, head, entry.line)
-                yield from _indented(self.fields(entry.node, new[key]))
+                yield from _indented(self.fields(entry.node, new[key], (*path, key)))
             elif isinstance(entry.node, ListNode) and isinstance(new.get(key), list | tuple):
                 yield DiffLine(Mark.KEPT, head, entry.line)
-                yield from _indented(self._items(entry.node, new[key]))
+                yield from _indented(self._items(entry.node, new[key], (*path, key)))
             else:
-                yield DiffLine(Mark.REMOVED, f"{head} {self._summary(entry.node)}", entry.line)
+                yield DiffLine(Mark.REMOVED, f"{head} {self._summary(entry.node, (*path, key))}", entry.line)
                 if key in new:
-                    yield from self.added({key: new[key]})
-        yield from self.added({key: value for key, value in new.items() if key not in old.entries})
+                    yield from self.added({key: new[key]}, path)
+        yield from self.added({key: value for key, value in new.items() if key not in old.entries}, path)
 
-    def _items(self, old: ListNode, new: Sequence[Any]) -> Iterator[DiffLine]:
+    def _items(self, old: ListNode, new: Sequence[Any], path: FieldPath) -> Iterator[DiffLine]:
         """The changes of a list. An item is the same if it is equal, or has the same name at the same index."""
         left = dict(enumerate(new))
         for index, item in enumerate(old.items):
@@ -181,22 +183,23 @@ class _Writer:
                 del left[equal]
             elif isinstance(item, MapNode) and (key := _shared_key(item, left.get(index))):
                 entry = item.entries[key]
-                yield DiffLine(Mark.KEPT, f"- {flow_text(key)}: {self._summary(entry.node)}", entry.line)
-                yield from _indented(self.fields(item, left.pop(index)))
+                head = f"- {flow_text(key)}: {self._summary(entry.node, (*path, key))}"
+                yield DiffLine(Mark.KEPT, head, entry.line)
+                yield from _indented(self.fields(item, left.pop(index), path))
             else:
-                yield DiffLine(Mark.REMOVED, f"- {self._summary(item)}", item.line)
-        yield from self.added(list(left.values()))
+                yield DiffLine(Mark.REMOVED, f"- {self._summary(item, path)}", item.line)
+        yield from self.added(list(left.values()), path)
 
-    def added(self, value: Mapping[str, Any] | list[Any]) -> Iterator[DiffLine]:
+    def added(self, value: Mapping[str, Any] | list[Any], path: FieldPath = ()) -> Iterator[DiffLine]:
         """The lines of new fields or items."""
-        return (DiffLine(Mark.ADDED, text) for text in short_lines(self._masked(value)))
+        return (DiffLine(Mark.ADDED, text) for text in short_lines(masked_part(value, path, self._secrets)))
 
-    def _summary(self, node: Node) -> str:
-        text = flow_text(self._masked(value_of(node)))
+    def _summary(self, node: Node, path: FieldPath) -> str:
+        text = flow_text(masked_part(value_of(node), path, self._secrets))
         if isinstance(node, ScalarNode) or len(text) <= MAX_FLOW_WIDTH:
             return text
         if isinstance(node, MapNode) and "name" in node.entries:
-            return f"{{name: {self._summary(node.entries['name'].node)}, ...}}"
+            return f"{{name: {self._summary(node.entries['name'].node, ('name',))}, ...}}"
         return f"{text[0]}...{text[-1]}"
 
 

@@ -18,6 +18,7 @@ from clusterproof.models.kubernetes.api.written import WrittenObject
 from clusterproof.models.kubernetes.explain.catalogue.fix import Fix, Yaml
 from clusterproof.models.kubernetes.explain.catalogue.refusals import anew, steps_for
 from clusterproof.models.kubernetes.manifests.kinds import CLUSTER_SCOPED
+from clusterproof.models.kubernetes.manifests.masking.objects import masked_part
 from clusterproof.models.kubernetes.manifests.patches import MERGE_KEYS, merged
 from clusterproof.models.kubernetes.manifests.resources import value_of
 from clusterproof.models.kubernetes.manifests.secret_values import SecretValues
@@ -29,7 +30,7 @@ _SERVER_KEYS = MERGE_KEYS | {"topologySpreadConstraints": ("topologyKey",)}
 def edits_json(
     fixes: Iterable[Fix], written: Sequence[WrittenObject], secret_values: Collection[str]
 ) -> list[dict[str, Any]]:
-    """One edit for each object that some fixes change. An edit with a credential or its mask has no body.
+    """One edit for each object that some fixes change. An edit with a mask, or with a text that needs one, has no body.
 
     A trial plays a single rollout, for which all other objects are ready. So new pod templates come last.
     """
@@ -39,7 +40,7 @@ def edits_json(
     for own in sorted(patches.values(), key=lambda own: any("template" in each.get("spec", {}) for each in own)):
         edit = _edit(own, object_of(own[0], written))
         for body in edit.keys() & {"patch", "object"}:
-            if json.dumps(secrets.masked_fields(edit[body])) != json.dumps(edit[body]):
+            if json.dumps(masked_part(edit[body], (), secrets)) != json.dumps(edit[body]):
                 edit[body] = None  # a program would write the mask into the cluster
         edits.append(edit)
     return edits

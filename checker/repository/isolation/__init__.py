@@ -1,7 +1,7 @@
 """Keeps an untrusted repository, such as a stranger's pull request, away from the rest of the machine.
 
 `border.py` has the one check for paths. `processes.py` runs a program with limits, and `sandbox.py` takes the network
-and all other files from it. `masked_texts.py` keeps the values of Secrets out of traces.
+and all other files from it. `masked_texts.py` masks the manifests in traces.
 docs/reference/security.md states what is guaranteed on which system.
 
 A change must keep this true: each path that a repository names passes `Border.inside` before it is opened, each

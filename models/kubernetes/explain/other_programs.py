@@ -10,6 +10,7 @@ from typing import Literal, NamedTuple
 from clusterproof.limits import Limit, LimitKind
 from clusterproof.models.kubernetes.api import Container, PodSpec
 from clusterproof.models.kubernetes.api.needs import API_SERVER
+from clusterproof.models.kubernetes.manifests.masking.known_words import ELECTION
 
 Role = Literal["scheduler", "readiness-gate", "leader-election"]
 
@@ -25,10 +26,8 @@ _DECLARE_THE_LEADER = (
 )
 
 _GATES_OF_LOAD_BALANCERS = ("target-health.", "cloud.google.com/load-balancer-neg-ready")
-_ELECTION = r"(?:enable[-_]?)?leader[-_]?elect(?:ion)?(?:[-_.]?enabled?)?"
-_ANY_FLAG = re.compile(rf"(?<![\w-])(--?{_ELECTION})(?![\w.-])", re.IGNORECASE)
+_ANY_FLAG = re.compile(rf"(?<![\w-])(--?{ELECTION.pattern})(?![\w.-])", re.IGNORECASE)
 _FLAG = re.compile(rf"{_ANY_FLAG.pattern}(?![= ][\"']?(?:false|0)\b)", re.IGNORECASE)
-_VARIABLE = re.compile(_ELECTION, re.IGNORECASE)
 
 
 class OtherProgram(NamedTuple):
@@ -65,7 +64,7 @@ def has_election_switch(spec: PodSpec) -> bool:
     if any(_ANY_FLAG.search(each.command_line) for each in containers):
         return True
     variables = (item for each in containers for item in each.environment.items())
-    return any(_VARIABLE.fullmatch(name) and value.lower() in ("true", "false") for name, value in variables)
+    return any(ELECTION.fullmatch(name) and value.lower() in ("true", "false") for name, value in variables)
 
 
 def _election_switch(container: Container) -> str:
@@ -73,4 +72,4 @@ def _election_switch(container: Container) -> str:
     if flag := _FLAG.search(container.command_line):
         return flag[1]
     switched_on = (name for name, value in container.environment.items() if value.lower() == "true")
-    return next(filter(_VARIABLE.fullmatch, switched_on), "")
+    return next(filter(ELECTION.fullmatch, switched_on), "")

@@ -5,32 +5,8 @@ from __future__ import annotations
 import re
 from collections.abc import Sequence
 
-from clusterproof.models.kubernetes.manifests.data_stores import DATA_STORES
+from clusterproof.models.kubernetes.manifests.masking.known_words import SERVERS, SHELLS
 
-SERVERS = frozenset(
-    {
-        *(name for store in DATA_STORES for name in store.servers),
-        "datadog-agent",
-        "dockerd",
-        "envoy",
-        "filebeat",
-        "fluent-bit",
-        "fluentd",
-        "haproxy",
-        "nginx",
-        "opentelemetry-collector",
-        "opentelemetry-collector-contrib",
-        "otelcol",
-        "otelcol-contrib",
-        "pgbouncer",
-        "pilot-agent",
-        "promtail",
-        "vault-agent",
-    }
-)
-"""Programs, and images that start them, which often run beside the work of a Job. Proxies are recognised by name."""
-
-_SHELLS = ("ash", "bash", "dash", "sh", "zsh")
 _WAITS = re.compile(r"(?:exec\s+)?(?:sleep\s+(?:infinity|inf)|tail\s+(?:\S+\s+)*?(?:-[a-z0-9]*[fF]|--follow)\b.*)")
 _LOOPS = re.compile(r"\bwhile\s+(?:true|:|\[\s*1\s*\]|sleep\s+\S+)\s*(?:;|\n)")
 _LEAVES = re.compile(r"\b(?:break|exit|return|kill|timeout)\b")
@@ -72,7 +48,7 @@ def is_server(name: str, image: str, command: Sequence[str], arguments: Sequence
 
 
 def _is_shell(command: Sequence[str]) -> bool:
-    return len(command) > 2 and _last_part(command[0]) in _SHELLS and command[1].startswith("-") and "c" in command[1]
+    return len(command) > 2 and _last_part(command[0]) in SHELLS and command[1].startswith("-") and "c" in command[1]
 
 
 def _last_part(path: str) -> str:

@@ -23,6 +23,8 @@ GROUP, KIND = "clusterproof", "Inventory"
 VERSION = f"{GROUP}/v1"
 SERVED_CERTIFICATE = "ServedCertificate"
 """The kind that stands for a TLS Secret, and has only the dates of its certificate."""
+AUTOSCALER_STATUS = "cluster-autoscaler-status"
+"""The ConfigMap with the status of the Cluster Autoscaler. Managed clusters show nothing else of it."""
 
 REQUIRED_KINDS = {
     "Deployment": "deployments.apps",

@@ -1,4 +1,4 @@
-"""Selects the objects and fields of a live cluster that are kept. They may end up in a trace."""
+"""Selects the objects and fields of a live cluster that are kept."""
 
 from __future__ import annotations
 
@@ -13,7 +13,6 @@ from clusterproof.models.kubernetes.api.status import Identity
 from clusterproof.models.kubernetes.decisions.admission.object_gates import MOUNTABLE_SECRETS
 from clusterproof.models.kubernetes.manifests.admission_policies import BINDINGS, POLICIES, POLICY_PARTS
 from clusterproof.models.kubernetes.manifests.certificates import validity_of
-from clusterproof.models.kubernetes.manifests.credentials import LAST_APPLIED
 from clusterproof.models.kubernetes.manifests.inventory import SERVED_CERTIFICATE, VERSION
 from clusterproof.models.kubernetes.manifests.jobs import JOB_PARTS
 from clusterproof.models.kubernetes.manifests.operator_kinds.generation import annotations_read, fields_read
@@ -21,9 +20,9 @@ from clusterproof.models.kubernetes.manifests.operator_kinds.table import table_
 from clusterproof.models.kubernetes.manifests.pod_status import MIRROR, POD_PARTS
 from clusterproof.models.kubernetes.manifests.resizes import HELD_PARTS, RESIZE_PENDING
 from clusterproof.models.kubernetes.manifests.stored import STATUS_ONLY, WORKLOADS
-from clusterproof.models.kubernetes.manifests.withheld import without_unread_texts
 from clusterproof.models.kubernetes.manifests.yaml_tree import Parts
 
+LAST_APPLIED = "kubectl.kubernetes.io/last-applied-configuration"
 _CONDITIONS: Parts = dict.fromkeys(("lastHeartbeatTime", "lastTransitionTime", "reason", "status", "type"), True)
 STATUS_PARTS: Parts = {
     **dict.fromkeys(("allocatable", "capacity", "nodeInfo", "completionTime", "phase"), True),
@@ -88,7 +87,7 @@ def reduced(item: Object) -> Object | None:
     if item["kind"] == "Route":
         item.get("spec", {}).pop("tls", None)  # it holds a private key
     parts = POD_PARTS["status"] if item["kind"] == "Pod" else STATUS_PARTS
-    return without_unread_texts(item) | {"status": _only(item.get("status") or {}, parts)}
+    return item | {"status": only(item.get("status") or {}, parts)}
 
 
 def _status_of_pod(pod: Object) -> Object:
@@ -112,9 +111,9 @@ def room_of_pod(pod: Object) -> Object | None:
     metadata: Parts = dict.fromkeys(("deletionTimestamp", "labels", "name", "namespace"), True)
     kept = _status_only_pod(pod, {"metadata": metadata, "spec": POD_PARTS["spec"], "status": _ROOM_STATUS})
     if resizes := [each for each in pod.get("status", {}).get("conditions", ()) if each["type"] == RESIZE_PENDING]:
-        kept["status"]["conditions"] = _only(resizes, dict.fromkeys(("reason", "status", "type"), True))
+        kept["status"]["conditions"] = only(resizes, dict.fromkeys(("reason", "status", "type"), True))
     if controllers := [each for each in pod["metadata"].get("ownerReferences", ()) if each.get("controller")]:
-        kept["metadata"]["ownerReferences"] = _only(controllers, dict.fromkeys(("controller", "kind", "name"), True))
+        kept["metadata"]["ownerReferences"] = only(controllers, dict.fromkeys(("controller", "kind", "name"), True))
     return kept
 
 
@@ -168,22 +167,23 @@ def served_certificate(namespace: str, name: str, certificate: str) -> Object:
 
 def name_only(item: Object) -> Object:
     """An object of which it only matters that it exists."""
-    kept: Object = _only(item, {**_IDENTITY, "metadata": dict.fromkeys(("name", "namespace", "uid"), True)})
+    kept: Object = only(item, {**_IDENTITY, "metadata": dict.fromkeys(("name", "namespace", "uid"), True)})
     return kept
 
 
 def _status_only(item: Object, parts: Mapping[str, Parts]) -> Object:
-    kept: Object = _only(item, {**_IDENTITY, **parts})
+    kept: Object = only(item, {**_IDENTITY, **parts})
     kept.setdefault("metadata", {})["annotations"] = {STATUS_ONLY: "true"}
     return kept
 
 
-def _only(value: Any, parts: Parts) -> Any:
+def only(value: Any, parts: Parts) -> Any:
+    """A plain value with only some of its parts."""
     if isinstance(value, list):
-        return [_only(each, parts) for each in value]
+        return [only(each, parts) for each in value]
     if isinstance(parts, bool) or not isinstance(value, dict):
         return value
-    return {name: _only(each, parts[name]) for name, each in value.items() if name in parts}
+    return {name: only(each, parts[name]) for name, each in value.items() if name in parts}
 
 
 def written_objects(items: Sequence[Object]) -> tuple[list[Object], list[tuple[str, str]]]:

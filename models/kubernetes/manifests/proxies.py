@@ -14,6 +14,7 @@ from functools import cached_property
 from clusterproof.data_classes import frozen
 from clusterproof.models.kubernetes import api
 from clusterproof.models.kubernetes.api.written import ObjectKey, WrittenObject, at, items_of
+from clusterproof.models.kubernetes.manifests.masking.known_words import INGRESS_CLASS
 from clusterproof.models.kubernetes.manifests.routes import TRAEFIK_ROUTES, gateways_of
 
 NGINX = "ingress-nginx"
@@ -28,9 +29,6 @@ PRODUCTS: Mapping[str, tuple[str, str]] = {
     "openshift-router": ("openshift", "haproxy-router"),
 }
 """The ingress controllers whose own pods proxy requests: patterns for the controller or class, and the image."""
-
-CLASS_FLAGS = re.compile(r"--?(?:controller-class|ingress[-.]class|providers\.kubernetesingress\.ingressclass)=(.+)")
-"""The arguments that limit a controller to a class. They are compared in lower case."""
 
 MERGED_GATEWAYS_LABEL = "gateway.envoyproxy.io/owning-gatewayclass"
 GATEWAY_LABELS = ("gateway.networking.k8s.io/gateway-name", "gateway.envoyproxy.io/owning-gateway-name")
@@ -171,7 +169,7 @@ class Proxies:
         written = self._written.get(("apps", type(workload).__name__, *_name(workload.metadata)))
         for container in items_of(written.value("spec.template.spec.containers")) if written else ():
             for word in (*items_of(at(container, "command")), *items_of(at(container, "args"))):
-                if match := CLASS_FLAGS.fullmatch(str(word).lower()):
+                if match := INGRESS_CLASS.fullmatch(str(word).lower()):
                     yield match[1]
 
     def _service_of(self, workload: ProxyWorkload) -> api.Service | None:

@@ -5,19 +5,15 @@ from __future__ import annotations
 import base64
 import json
 import re
-from collections.abc import Iterable, Mapping, Sequence
+from collections.abc import Iterable
 from contextlib import suppress
-from typing import Any, cast
 
 from attrs import Factory, evolve
 
 from clusterproof.data_classes import define
 from clusterproof.models.kubernetes.api.omissions import Omission
 from clusterproof.models.kubernetes.api.yaml_nodes import Node, ScalarNode
-from clusterproof.models.kubernetes.manifests.credentials import LAST_APPLIED, with_one_mask
 from clusterproof.models.kubernetes.manifests.errors import ManifestError
-from clusterproof.models.kubernetes.manifests.kinds import READERS
-from clusterproof.models.kubernetes.manifests.names import DATA_KEY
 from clusterproof.models.kubernetes.manifests.resources import Resource, leaves, with_scalars
 
 MASK = "***"
@@ -25,20 +21,14 @@ MIN_LENGTH = 4
 """A shorter value cannot be told from the rest of a text."""
 MIN_LENGTH_IN_WORDS = 8
 """A shorter value is masked only where it is a whole word."""
-MASKED_KEY = "masked"
-"""Unlike MASK, it is a valid key of an annotation."""
 MIN_LENGTH_OF_KEYS = 12
 """A shorter word, such as the user name `postgresql`, may also be a field that the model needs."""
 MAX_QUOTED = 150
 """The most that a message keeps of a text that it shortens."""
 
 _DATA = ("data", "stringData")
-_FREE_TEXT = {"annotations", "args", "binaryData", "command", "data", "env", "httpHeaders"}
-"""The fields of modelled kinds that can carry a credential. The model needs the others as they are."""
 _FREE_KEYS = {"annotations", "binaryData", *_DATA}
 """The maps whose keys users choose."""
-_IDENTITY = {"apiVersion", "key", "kind", "labels", "matchLabels", "name", "namespace"}
-_MODELLED = {kind for _, kind in READERS}
 _SETTING = re.compile(r"true|false|null|[\d.]{1,3}(m|s|[KMGT]i)", re.IGNORECASE)
 """The values that hide nothing, and that other fields need."""
 _PASSWORD_IN_URL = re.compile(r"(?<=://)(?!git@)[^/@\s]+@")
@@ -97,27 +87,13 @@ class SecretValues:
 
     def masked(self, text: str) -> str:
         """A message without the values, also where it has shortened one."""
-        text = self._without_values(text)
+        text = self.without_values(text)
         beginnings = {each[:MIN_LENGTH] for each in self.values} if "..." in text else set[str]()
         for end in reversed([each.start() for each in _CUT.finditer(text)]):
             starts = (n for n in range(max(end - MAX_QUOTED, 0), end) if text[n:end][:MIN_LENGTH] in beginnings)
             start = next((n for n in starts if any(each.startswith(text[n:end]) for each in self.values)), None)
             text = text if start is None else text[:start] + MASK + text[end:]
         return text
-
-    def masked_fields(self, value: Any) -> Any:
-        """A part of an object for a report, without the values and without other credentials."""
-        return with_one_mask(self._masked_fields(value), MASK)
-
-    def _masked_fields(self, value: Any, key: str = "") -> Any:
-        """Names and labels stay: a Secret often holds the name of its application."""
-        if key in ("name", "namespace", "labels", "matchLabels"):
-            return value
-        if isinstance(value, Mapping):
-            return {name: self._masked_fields(each, name) for name, each in value.items()}
-        if isinstance(value, list | tuple):
-            return [self._masked_fields(each) for each in value]
-        return self.masked(value) if isinstance(value, str) else value
 
     def masked_error(self, error: ManifestError) -> ManifestError:
         """An error without the values."""
@@ -146,21 +122,8 @@ class SecretValues:
 
         return evolve(resource, node=with_scalars(resource.node, changed))
 
-    def masked_object(self, value: Any) -> Any:
-        """An object, as plain values, for a file that is shared. It means the same to the model.
-
-        A Secret keeps only its keys. Other objects lose the copies of its values, except in names and labels.
-        """
-        if not isinstance(value, dict):
-            return value
-        fields = cast("dict[str, Any]", value)
-        kind = fields.get("kind")
-        masked = self._masked_below(fields, is_free=not (isinstance(kind, str) and kind in _MODELLED))
-        if kind == "Secret":
-            masked |= {section: _only_keys(fields[section]) for section in _DATA if section in fields}
-        return masked
-
-    def _without_values(self, text: str) -> str:
+    def without_values(self, text: str) -> str:
+        """A text with a mask for each value in it."""
         for value in sorted((each for each in self.values if each in text), key=lambda each: (-len(each), each)):
             if len(value) >= MIN_LENGTH_IN_WORDS:
                 text = text.replace(value, MASK)
@@ -168,31 +131,8 @@ class SecretValues:
                 text = re.sub(rf"(?<![^\W_]){re.escape(value)}(?![^\W_])", MASK, text)
         return text
 
-    def _masked_key(self, key: str, parent: str) -> str:
-        """A value may be a key, as in a map of tokens. Where fields can stand, a mere word is taken for one."""
+    def is_copied_to_key(self, key: str, parent: str) -> bool:
+        """Whether a value is a key, as in a map of tokens. Where fields can stand, a mere word is taken for one."""
         is_word = key.isalpha() and key[:1].islower() and len(key) < MIN_LENGTH_OF_KEYS
         is_needed = key in self.referenced_keys or (is_word and parent not in _FREE_KEYS)
-        return MASKED_KEY if key in self.values and not is_needed else key
-
-    def _masked_below(self, value: Any, *, is_free: bool, parent: str = "") -> Any:
-        if isinstance(value, dict):
-            masked: dict[str, Any] = {}
-            for key, each in cast("dict[str, Any]", value).items():
-                if key in _IDENTITY and parent not in _DATA:
-                    masked[key] = each
-                elif key != LAST_APPLIED:
-                    name = self._masked_key(key, parent) if is_free else key
-                    masked[name] = self._masked_below(each, is_free=is_free or key in _FREE_TEXT, parent=key)
-            return masked
-        if isinstance(value, list):
-            return [self._masked_below(each, is_free=is_free) for each in cast("Sequence[Any]", value)]
-        if is_free and isinstance(value, int) and str(value) in self.values:
-            return 0
-        return self._without_values(value) if is_free and isinstance(value, str) else value
-
-
-def _only_keys(data: Any) -> Any:
-    """An invalid key may contain a value. Its mask is invalid, too."""
-    if not isinstance(data, dict):
-        return data and MASK
-    return {key if DATA_KEY(str(key)) else MASK: MASK for key in cast("dict[object, Any]", data)}
+        return key in self.values and not is_needed

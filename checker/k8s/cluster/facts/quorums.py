@@ -14,6 +14,7 @@ from clusterproof.data_classes import frozen
 from clusterproof.models.kubernetes import api
 from clusterproof.models.kubernetes.api.operators import QUORUM, QUORUM_GROUP
 from clusterproof.models.kubernetes.manifests.data_stores import Voting, store_names
+from clusterproof.models.kubernetes.manifests.masking.known_words import VOTES
 from clusterproof.models.kubernetes.setup.selected_pods import selects
 from clusterproof.models.kubernetes.setup.workloads import Workload, full_name, identity_of
 
@@ -23,7 +24,6 @@ _USUALLY = named(store_names(Voting.IF_HIGHLY_AVAILABLE))
 """Programs that vote when they are set up for high availability. A budget suggests that they are."""
 _NO_VOTE = named("data ingest coordinating client broker brokers read replica replicas hidden")
 """The names that charts give to those of their members that do not vote."""
-_VOTES = re.compile(r"(?<![a-z])(?:k?raft|quorum|replset)(?![a-z])", re.IGNORECASE)
 
 
 @frozen
@@ -86,7 +86,7 @@ def _quorum(workload: api.StatefulSet | api.Deployment, budgets: Iterable[api.Po
     part = workload.metadata.name.rpartition("-")[2]  # a product may have one image for all its parts
     is_started = any(part in re.split(r"[\s;]", each.command_line) for each in workload.template.spec.containers)
     votes = any(map(_USUALLY.search, programs)) or (is_started and _ALWAYS.search(part))
-    return majority if votes or _VOTES.search(settings_of(workload.template.spec)) else 1
+    return majority if votes or VOTES.search(settings_of(workload.template.spec)) else 1
 
 
 def is_protected(workload: Workload, budgets: Iterable[api.PodDisruptionBudget]) -> bool:

@@ -8,10 +8,10 @@ from typing import NamedTuple
 
 from clusterproof.models.kubernetes import api
 from clusterproof.models.kubernetes.api.status import ClusterStatus, Identity
+from clusterproof.models.kubernetes.manifests.inventory import AUTOSCALER_STATUS
+from clusterproof.models.kubernetes.manifests.masking.known_words import NODE_GROUP
 from clusterproof.models.kubernetes.setup.workloads import identity_of
 
-STATUS = "cluster-autoscaler-status"
-"""The ConfigMap with its status. Managed clusters show nothing else of it."""
 _WORKLOAD = re.compile(r"(.*-)?cluster-autoscaler(-default)?")
 _PROGRAM = re.compile(r"(\S*/)?cluster-autoscaler(-amd64|-arm64)?([:@\s]|$)")
 """The beginning of its image, or of its command."""
@@ -51,11 +51,12 @@ def cluster_autoscaler(manifests: api.Manifests, status: ClusterStatus) -> Clust
     elif own:
         runs = any(each.replicas for each in own)
     else:
-        runs = any((kind, name) == ("ConfigMap", STATUS) for kind, _, name in status.inventory.objects)
+        runs = any((kind, name) == ("ConfigMap", AUTOSCALER_STATUS) for kind, _, name in status.inventory.objects)
     if not runs:
         return None
     flags = " ".join(container.command_line for each in own for container in each.template.spec.containers)
-    report = "".join(each.data.get("status", "") for each in manifests.config_maps if each.metadata.name == STATUS)
+    reports = (each for each in manifests.config_maps if each.metadata.name == AUTOSCALER_STATUS)
+    report = "".join(each.data.get("status", "") for each in reports)
     groups = [*_reported_groups(report)] if "autoscaler" in report.lower() else [*_named_groups(flags)] or None
     return ClusterAutoscaler(groups, _totals(flags), frozenset(names))
 
@@ -87,7 +88,7 @@ def _is_the_program(container: api.Container) -> bool:
 
 
 def _named_groups(flags: str) -> Iterator[NodeGroup]:
-    for maximum, name in re.findall(r"--nodes[= ]\d+:(\d{1,9}):(\S+)", flags):
+    for maximum, name in NODE_GROUP.findall(flags):
         yield NodeGroup(name.rpartition(":")[2], int(maximum))
 
 

@@ -95,6 +95,8 @@ def _units(found: ChangeResult, limit: int) -> Iterator[str]:
     yield from (unread_before(each, found) for each in change.unrendered_before if each not in found.result.unrendered)
     if change.uncompared:
         yield f"{listed_objects(change.uncompared, limit)}: only one version could be read"
+    if masked := change.masked_templates:
+        yield f"any new value behind a mask in {listed_objects(masked, limit)}"
     if change.suspended:
         yield f"{listed_objects(change.suspended, limit)}: not applied while Flux is suspended"
     if resumed := change.lifecycle.resumed:

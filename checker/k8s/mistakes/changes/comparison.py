@@ -19,14 +19,13 @@ from clusterproof.checker.k8s.mistakes.changes.version import Version
 from clusterproof.checker.k8s.mistakes.versions import with_objects
 from clusterproof.data_classes import frozen
 from clusterproof.models.kubernetes.api import Manifests
-from clusterproof.models.kubernetes.api.masks import may_be_equal
+from clusterproof.models.kubernetes.api.masks import NUMBERED_MASK, may_be_equal
 from clusterproof.models.kubernetes.api.omissions import Omission, Reason
 from clusterproof.models.kubernetes.api.refs import Ref
 from clusterproof.models.kubernetes.api.written import WrittenObject, at, is_part_of, plain
 from clusterproof.models.kubernetes.manifests.resources import ref_to
 from clusterproof.models.kubernetes.manifests.secret_values import SecretValues
 from clusterproof.models.kubernetes.manifests.updates import RefusedUpdate, refused_updates
-from clusterproof.models.kubernetes.manifests.withheld import is_digest_of
 from clusterproof.models.kubernetes.setup.workloads import replicas_of, workloads_of
 
 Path = tuple[str, ...]
@@ -73,6 +72,13 @@ class Change:
         if not any(Ref.to(each) in self.uncompared for each in workloads_of(self.new.manifests)):
             return []
         return [each for each in self.old.gaps_beside(self.new) if each.reason is Reason.FAILED or not self.old.objects]
+
+    @property
+    def masked_templates(self) -> list[Ref]:
+        """The workloads whose pod template has a mask in a saved dump, so that a rollout may go unnoticed."""
+        old, new = self.old.objects, self.new.objects
+        templates = {ref: [e[ref].written.value("spec.template") for e in (old, new)] for ref in old if ref in new}
+        return [ref for ref, both in templates.items() if NUMBERED_MASK.search(str(both))]
 
     @property
     def has_differences(self) -> bool:
@@ -262,10 +268,5 @@ def differing(old: Any, new: Any, path: tuple[Any, ...] = (), *, is_stored: bool
     elif isinstance(old, list) and isinstance(new, list) and len(old) == len(new):
         for number, pair in enumerate(zip(old, new, strict=True)):
             yield from differing(*pair, (*path, str(number)), is_stored=is_stored)
-    elif old != new and not (is_stored and is_part_of(new, old)) and not _is_withheld(old, new):
+    elif not may_be_equal(old, new) and not (is_stored and is_part_of(new, old)):
         yield path
-
-
-def _is_withheld(old: object, new: object) -> bool:
-    """Whether one value is what `--live` or a saved dump keeps of the other."""
-    return is_digest_of(old, new) or is_digest_of(new, old) or may_be_equal(old, new)

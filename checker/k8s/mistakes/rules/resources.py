@@ -1,6 +1,5 @@
 """Rules on limits that are too small for their pods."""
 
-import re
 from collections.abc import Iterator
 
 from attrs import evolve
@@ -12,6 +11,7 @@ from clusterproof.checker.k8s.mistakes.rule import ManifestFacts, error, warning
 from clusterproof.models.kubernetes.api.refs import Ref
 from clusterproof.models.kubernetes.decisions.memory import is_killed_at_limit, memory_limit
 from clusterproof.models.kubernetes.explain.catalogue.resources import MEBIBYTE
+from clusterproof.models.kubernetes.manifests.masking.known_words import JAVA_HEAP, NODE_HEAP
 
 
 @error(
@@ -56,8 +56,6 @@ def use_above_limit(facts: ManifestFacts) -> Iterator[Note]:
             yield evolve(note, only_warns=_may_get_other_limits(owner, facts))
 
 
-_JAVA = re.compile(r"(?<![\w-])(?:-Xmx|-XX:MaxHeapSize=)(\d{1,15})([kmgt]?)\b", re.IGNORECASE)
-_NODE = re.compile(r"(?<![\w-])--max[-_]old[-_]space[-_]size[= ](\d{1,9})\b")
 _UNITS = {"": 1, "k": 2**10, "m": 2**20, "g": 2**30, "t": 2**40}
 
 
@@ -77,5 +75,5 @@ def heap_above_limit(facts: ManifestFacts) -> Iterator[Note]:
 
 
 def _heaps(text: str) -> Iterator[tuple[str, int]]:
-    yield from ((found[0], int(found[1]) * _UNITS[found[2].lower()]) for found in _JAVA.finditer(text))
-    yield from ((found[0], int(found[1]) * MEBIBYTE) for found in _NODE.finditer(text))
+    yield from ((found[0], int(found[1]) * _UNITS[found[2].lower()]) for found in JAVA_HEAP.finditer(text))
+    yield from ((found[0], int(found[1]) * MEBIBYTE) for found in NODE_HEAP.finditer(text))

@@ -27,7 +27,7 @@ from support.kubernetes.dumps import changed, node, pod, tls
 
 from clusterproof.checker.cli import main
 from clusterproof.checker.k8s.cluster.inputs import read_files
-from clusterproof.checker.k8s.reading.live import CERTIFICATES, read_cluster
+from clusterproof.checker.k8s.reading.live import CERTIFICATES, masked_dump, read_cluster
 from clusterproof.checker.request.errors import UsageError
 from clusterproof.checker.request.request import Request
 from clusterproof.models.kubernetes.manifests.live_objects import reduced
@@ -243,7 +243,7 @@ def test_only_the_owner_reads_dumps_and_traces(command, here: Path) -> None:
     command("check", *common, *only, "--json=out/check.json", "--html=out/check.html")
 
     files = [*(here / "out").iterdir()]
-    masked = [each for each in files if b"masked-credential-1" in each.read_bytes()]
+    masked = [each for each in files if b"masked1" in each.read_bytes()]
     assert not any(b"hunter2" in each.read_bytes() for each in files)
     assert 3 <= len(masked) < len(files)
     assert "replayed: " in command("replay", "out/worker-lost-1.itf.json").out
@@ -256,7 +256,7 @@ def with_header(value: str) -> dict:
     return workload(container={"readinessProbe": {"httpGet": {"port": 80, "httpHeaders": headers}}})
 
 
-def with_passwords(password: str = "hunter2", host: str = "db") -> dict:
+def with_passwords(password: str = "hunter2", host: str = "localhost") -> dict:
     """Return a Deployment with a password in a variable, an argument and the header of a probe."""
     headers = [{"name": "Authorization", "value": password}]
     probe = {"readinessProbe": {"httpGet": {"port": 80, "httpHeaders": headers}}}
@@ -277,25 +277,26 @@ def test_a_saved_dump_has_no_hash_of_a_password(here: Path) -> None:
     one, other = (save(here, "dump.json", with_passwords(each)).splitlines()[1] for each in ("hunter2", "another"))
 
     assert one == other
-    assert "redis://:masked-credential-" in one
+    assert "redis://:masked" in one
 
 
 @pytest.mark.slow
 @pytest.mark.parametrize("new", ["new.yaml", "new.json"])
-@pytest.mark.parametrize("host", ["db", "other"])
+@pytest.mark.parametrize("host", ["localhost", "web"])
 def test_a_mask_is_no_change(command, here: Path, new: str, host: str) -> None:
     """That holds against manifests and against a dump with other numbers, but a new host beside the mask is one."""
     save(here, "old.json", with_passwords())
     dump = save(here, "new.json", with_passwords(host=host))
-    (here / "new.json").write_text(dump.replace("masked-credential-", "masked-credential-1"))
+    (here / "new.json").write_text(dump.replace("masked", "masked1"))
     (here / "new.yaml").write_text(as_text(with_passwords(host=host)))
 
     ran = command("drill", f"-f={new}", "--from=old.json", "--event=change", "--cores=1")
 
-    assert (ran.code, "differs from" in ran.out) == (0, host == "db"), ran.out
+    assert (ran.code, "differs from" in ran.out) == (0, host == "localhost"), ran.out
+    assert "any new value behind a mask in Deployment/web" in " ".join(ran.out.split())
 
 
-def test_texts_that_nothing_reads_are_withheld() -> None:
+def test_texts_that_nothing_reads_are_masked() -> None:
     """What is read beside them stays."""
     marks = {"nginx.ingress.kubernetes.io/server-snippet": "hunter2", "kubernetes.io/ingress.class": "nginx"}
     objects = [
@@ -309,7 +310,7 @@ def test_texts_that_nothing_reads_are_withheld() -> None:
         thing("ServiceAccount", "strict", marks={"kubernetes.io/enforce-mountable-secrets": "true"}),
     ]
 
-    text = as_text(*map(reduced, objects))
+    text = masked_dump(json.dumps({"items": [*map(reduced, objects)]}))
 
     assert "hunter2" not in text
     assert all(each in text for each in ('"nginx"', "infinity", "mountable", '"url": "web"'))
@@ -318,7 +319,7 @@ def test_texts_that_nothing_reads_are_withheld() -> None:
 
 @pytest.mark.slow
 @pytest.mark.parametrize(("value", "is_same"), [("old", True), ("new", False)])
-def test_a_change_of_a_withheld_text_is_noticed(command, here: Path, value: str, is_same: bool) -> None:
+def test_a_change_of_a_free_text_is_noticed(command, here: Path, value: str, is_same: bool) -> None:
     """The same text is no change."""
     deploy(here, with_header("old"))
     (here / "new.yaml").write_text(as_text(with_header(value)))

@@ -46,10 +46,10 @@ def test_a_new_object_is_whole() -> None:
     assert (edit["action"], edit["object"]) == ("create", budget())
 
 
-@pytest.mark.parametrize(("secret", "has_patch"), [("opensesame", False), ("another", True)])
+@pytest.mark.parametrize(("secret", "has_patch"), [("4711", False), ("another", True)])
 def test_no_edit_shows_a_secret(secret: str, *, has_patch: bool) -> None:
     """A patch that would copy the value of a Secret is left out."""
-    containers = [{"name": "web", **probe("readiness", "ping", "opensesame")}]
+    containers = [{"name": "web", **probe("readiness", "sleep", "4711")}]
     fix = fix_of(workload(), {"spec": {"template": {"spec": {"containers": containers}}}})
 
     (edit,) = edits_json([fix], read(workload()).written, [secret])

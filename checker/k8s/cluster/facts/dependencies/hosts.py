@@ -18,42 +18,30 @@ from clusterproof.checker.k8s.cluster.facts.dependencies.destinations import (
 )
 from clusterproof.data_classes import frozen
 from clusterproof.models.kubernetes import api
+from clusterproof.models.kubernetes.manifests.masking.known_words import (
+    CLIENTS,
+    HOST_KEY,
+    KUBECTL_REQUESTS,
+    LOOKUPS,
+    NOT_NEEDED,
+)
 
 _NAME = re.compile(r"(?<![\w.$-])[a-z0-9][a-z0-9.-]{0,252}(?![\w.-])", re.ASCII)
 _IN_URL = re.compile(r"(?:(?<!file:)//|dns:///|:\S*@|/dev/tcp/|tcp\()\Z")
 _PORT = re.compile(r":(\d{1,5}(?![\w.-])|\$)")
 _KEY = re.compile(r"""([\w.-]+)["']?[ \t]*[:= \t][ \t\["']*\Z""")
-_HOST_KEY = re.compile(
-    r"^-h$|(?:host(?:name)?|addr(?:ess)?|server|endpoint|broker|backend|upstream|seed|node|ur[il]|svc|proxy_pass)e?s?$"
-    r"|(?<!otel.)(?<!dd.)service$",
-    re.IGNORECASE,
-)
-"""The names of settings whose value is a host, also if it is a bare word."""
-_NOT_NEEDED = re.compile(
-    r"cors|origin|redirect|callback|no_?proxy|allowed|trusted|advertis|public|otel|otlp|jaeger|zipkin|tracing|statsd"
-    r"|sentry|telemetry|pushgateway|collector",
-    re.IGNORECASE,
-)
-"""The names of settings that allow a caller, or that say where telemetry goes: requests work without these."""
 _COMMENT = re.compile(r"^[ \t]*(?:#|//|;).*", re.MULTILINE)
 _CONTEXT = 80
 _NO_VARIABLES: Mapping[str, str] = MappingProxyType({})
 
-_CLIENTS = re.compile(
-    r"nc|ncat|netcat|telnet|curl|wget|grpcurl|grpc.health.probe|pg_isready|psql|mysql(?:admin)?|mariadb(?:-admin)?"
-    r"|(?:redis|valkey)-cli|mongo(?:sh)?|cqlsh|sqlcmd|dockerize|wait4x|wait.?for[\w.-]*|kafka-topics(?:\.sh)?"
-)
-"""Programs that fail unless the host that they are given answers."""
-_LOOKUPS = re.compile(r"nslookup|dig|getent|host")
-"""Programs that only query DNS. A Service with a cluster IP resolves even while it has no pods."""
 _BEFORE_PROGRAM = re.compile(r"until|while|if|then|do|else|exec|eval|timeout|env|busybox|!|\[\[?|-\S*|\d+s?|\w+=\S*|")
 _NO_HOST_FLAG = re.compile(r"(?<!\S)(?:-[UudanD]|--(?:user(?:name)?|dbname|database|pass(?:word)?))[ =]+[\"']?\Z")
 _OWN_NAMESPACE = re.compile(r"\$\(cat /[\w./]{0,80}/namespace\)")
 _SEPARATOR = re.compile(r"[|`]|&&|(?<=\$)\(")
 """Matches the end of a command. It keeps the `$` of `$(`, which shows that a host or a port may go on."""
-_IGNORES_FAILURE = re.compile(rf"\|\|\s*(?:true|:|exit 0|echo|{_CLIENTS.pattern})(?!\w)")
+_IGNORES_FAILURE = re.compile(rf"\|\|\s*(?:true|:|exit 0|echo|{CLIENTS.pattern})(?!\w)")
 """Matches a command whose failure is ignored, or that falls back to another host."""
-_WAITS_FOR_FAILURE = re.compile(rf"\b(?:while|until\s+!)\s+(?:{_CLIENTS.pattern})\s[^|&]*\Z")
+_WAITS_FOR_FAILURE = re.compile(rf"\b(?:while|until\s+!)\s+(?:{CLIENTS.pattern})\s[^|&]*\Z")
 """Matches a loop that goes on while the host answers, if `do` follows."""
 _STOPS_ON_FAILURE = re.compile(r"(?:set|sh) -[a-z]{0,8}e|errexit|exit [1-9$]|\bbreak\b")
 """Without one of these, a shell goes on after a command has failed."""
@@ -64,10 +52,7 @@ _ENDS_WITH_ERROR = re.compile(r"(?:exit|return) [\"1-9$]")
 _LOOP = re.compile(r"\b(?:until|while)\b|wait.?for|wait4x")
 _FILE_CONTENT = re.compile(r"\$\(cat [^\s()]{1,200}\)")
 """Matches a token or a password in the middle of a command, which must not end that command."""
-_KUBECTL_REQUEST = re.compile(
-    r"\s(?:get|describe|wait|rollout|auth|cluster-info|version|api-resources|api-versions|apply|create|patch|label"
-    r"|annotate|delete|exec|logs|top|scale)(?!\S)"
-)
+_KUBECTL_REQUEST = re.compile(rf"\s(?:{KUBECTL_REQUESTS.pattern})(?!\S)")
 _KUBECTL_ELSEWHERE = re.compile(r"\s(?:--(?:client|local|dry-run|help|kubeconfig|context|server)|-s)\b|KUBECONFIG=")
 """With these options, kubectl may ask another cluster, or none."""
 
@@ -127,7 +112,7 @@ class Hosts:
 
     def named(self, key: str, text: str, namespace: str) -> Iterator[api.Service]:
         """The Services that appear as hosts in the value of a setting or in a file."""
-        if _NOT_NEEDED.search(key) or "scrape_configs" in text:
+        if NOT_NEEDED.search(key) or "scrape_configs" in text:
             return
         text = _COMMENT.sub("", text)
         for match, service in self._matches(text, namespace):
@@ -135,8 +120,8 @@ class Hosts:
             inner = _KEY.search(before)
             is_whole = match[0] in (each.strip() for each in text[:_CONTEXT].split(","))
             name = key if is_whole else inner[1] if inner else ""
-            is_host = _is_host(match, before, service) or _HOST_KEY.search(name)
-            if is_host and not _NOT_NEEDED.search(before.rpartition(" -")[2]):
+            is_host = _is_host(match, before, service) or HOST_KEY.search(name)
+            if is_host and not NOT_NEEDED.search(before.rpartition(" -")[2]):
                 yield service
 
     def called(self, script: str, namespace: str, variables: Mapping[str, str] = _NO_VARIABLES) -> Iterator[Call]:
@@ -154,8 +139,8 @@ class Hosts:
     ) -> Iterator[Call]:
         if program == "kubectl" and _KUBECTL_REQUEST.search(command) and not _KUBECTL_ELSEWHERE.search(command):
             yield Call(_API_SERVICE, is_certain=is_certain)
-        is_lookup = _LOOKUPS.fullmatch(program)
-        if not (is_lookup or _CLIENTS.fullmatch(program) or "/dev/tcp/" in command):
+        is_lookup = LOOKUPS.fullmatch(program)
+        if not (is_lookup or CLIENTS.fullmatch(program) or "/dev/tcp/" in command):
             named = () if program in ("echo", "printf") else self.named("", command, namespace)
             yield from (Call(service, is_certain=False) for service in named)
             return
@@ -164,7 +149,7 @@ class Hosts:
         for match, service in self._matches(command, namespace):
             before = command[max(match.start() - _CONTEXT, 0) : match.start()]
             key = _KEY.search(before)
-            if _is_host(match, before, service) or (key and _HOST_KEY.search(key[1])):
+            if _is_host(match, before, service) or (key and HOST_KEY.search(key[1])):
                 hosts.append((match, service))
             elif match.start() > start and before.rstrip("\"'").endswith(" ") and not _NO_HOST_FLAG.search(before):
                 words.append((match, service))

@@ -27,7 +27,7 @@ spec:
         - name: web
           image: web
           readinessProbe:
-            exec: {command: [ping, hunter2-secret]}
+            exec: {command: [curl, hunter2-secret]}
             periodSeconds: 30
 """
 
@@ -47,10 +47,10 @@ def in_web(**fields):
         ({"spec": {"strategy": {"type": "Recreate"}}}, ["4 | spec:", "  +   strategy: {type: Recreate}"]),
         (in_web(readinessProbe={"periodSeconds": 5}), ["19 - periodSeconds: 30", "   + periodSeconds: 5"]),
         (
-            in_web(startupProbe={"exec": {"command": ["ping", "hunter2-secret"]}}),
-            ["15 | - name: web", "   +   startupProbe: {exec: {command: [ping, '***']}}"],
+            in_web(startupProbe={"exec": {"command": ["curl", "hunter2-secret"]}}),
+            ["15 | - name: web", "   +   startupProbe: {exec: {command: [curl, '***']}}"],
         ),
-        (in_web(readinessProbe={"exec": None}), ["18 - exec: {command: [ping, '***']}"]),
+        (in_web(readinessProbe={"exec": None}), ["18 - exec: {command: [curl, '***']}"]),
         (
             in_pod(tolerations=[{"operator": "Exists"}, {"key": "gpu", "operator": "Exists"}]),
             ["10 | tolerations:", "   +   - {operator: Exists}"],
