@@ -15,8 +15,6 @@ _FREE_TEXT = re.compile(r"(?:^|\.)(?:annotations|args|binaryData|command|data|en
 """The fields in which a number may be a password."""
 HASH_DIGITS = 3
 """Enough to notice almost every change, and too few to confirm a guessed password."""
-_MASKED = "#"
-"""Stands for a value with a mask in it. Such a value has no hash, so a change of it goes unnoticed."""
 
 Recorded = Mapping[str, Mapping[str, object]]
 """By object, the values of its fields; for text that may be secret, its hash."""
@@ -30,35 +28,43 @@ def recorded_fields(applied: Sequence[Any]) -> dict[str, dict[str, object]]:
     from clusterproof.models.kubernetes.api.refs import Ref
 
     unknown = {str(Ref.to(each)) for manifests in applied for each in (*manifests.others, *manifests.custom_resources)}
-    found = _fields(applied)
-    for name, fields in found.items():
-        is_unknown = name.split()[0] in unknown
-        for path, value in fields.items():
-            if value != _MASKED and (is_unknown or not _is_amount(path, value)):
-                fields[path] = _hash(value)[: len("#") + HASH_DIGITS]
-    return found
+    return {
+        name: {
+            path: _hash(value)[: len("#") + HASH_DIGITS]
+            if name.split()[0] in unknown or not _is_amount(path, value)
+            else value
+            for path, value in fields.items()
+        }
+        for name, fields in _masked_fields(applied).items()
+    }
 
 
-def _fields(applied: Sequence[Any]) -> dict[str, dict[str, object]]:
-    from clusterproof.models.kubernetes.api.masks import NUMBERED_MASK
+def _objects(applied: Sequence[Any]) -> dict[str, Any]:
     from clusterproof.models.kubernetes.api.refs import Ref
     from clusterproof.models.kubernetes.api.written import plain
-    from clusterproof.models.kubernetes.manifests.masking.objects import masked_objects
-    from clusterproof.models.kubernetes.manifests.secret_values import MASK, SecretValues
 
-    written = {
-        f"{Ref.to(each)} (applied later)" if number else str(Ref.to(each)): each.node
+    return {
+        f"{Ref.to(each)} (applied later)" if number else str(Ref.to(each)): plain(each.node)
         for number, manifests in enumerate(applied)
         for each in manifests.written
     }
-    secrets = SecretValues({value for manifests in applied for value in manifests.secret_values})
-    secrets.keep_referenced_keys(written.values())
+
+
+def _masked_fields(applied: Sequence[Any]) -> Recorded:
+    """Of a text with masks, only the other words count, because a trace that embeds it has masked it before."""
+    from clusterproof.models.kubernetes.api.masks import NUMBERED_MASK
+    from clusterproof.models.kubernetes.manifests.masking.objects import masked_objects
+    from clusterproof.models.kubernetes.manifests.secret_values import MASK, SecretValues
+
+    def without_masks(value: object) -> object:
+        rest, masks = NUMBERED_MASK.subn("", str(value))
+        return " ".join(re.findall(r"\w+", rest)) or MASK if masks else value
+
+    objects, secrets = _objects(applied), SecretValues({value for each in applied for value in each.secret_values})
+    secrets.keep_referenced_keys(each.node for manifests in applied for each in manifests.written)
     return {
-        name: {
-            NUMBERED_MASK.sub(MASK, path): _MASKED if MASK in str(value) or NUMBERED_MASK.search(str(value)) else value
-            for path, value in _leaves("", masked)
-        }
-        for name, masked in zip(written, masked_objects([*map(plain, written.values())], secrets), strict=True)
+        name: {NUMBERED_MASK.sub(MASK, path): without_masks(value) for path, value in _leaves("", masked)}
+        for name, masked in zip(objects, masked_objects([*objects.values()], secrets), strict=True)
     }
 
 
@@ -66,12 +72,14 @@ def changes_since(recorded: object, applied: Sequence[Any]) -> str:
     """Describe the changes in one line; empty if nothing has, or if the trace does not contain the old values."""
     if not (recorded and isinstance(recorded, Mapping) and all(isinstance(e, Mapping) for e in recorded.values())):
         return ""
-    lines = [*_changes(recorded, _fields(applied))]
+    unmasked = {name: dict(_leaves("", each)) for name, each in _objects(applied).items()}
+    lines = [*_changes(recorded, _masked_fields(applied), unmasked)]
     more = [f"and {len(lines) - MAX_LISTED} more"] if len(lines) > MAX_LISTED else []
     return "; ".join([*lines[:MAX_LISTED], *more])
 
 
-def _changes(then: Recorded, now: Recorded) -> Iterator[str]:
+def _changes(then: Recorded, now: Recorded, unmasked: Recorded) -> Iterator[str]:
+    """Earlier releases have recorded the hashes of unmasked texts."""
     for name in dict.fromkeys((*then, *now)):
         if name not in now:
             yield f"{name} is gone"
@@ -80,14 +88,9 @@ def _changes(then: Recorded, now: Recorded) -> Iterator[str]:
         else:
             for path in dict.fromkeys((*then[name], *now[name])):
                 before, after = then[name].get(path), now[name].get(path)
-                if not _may_be_same(before, after):
+                hashes = map(_hash, (after, unmasked[name].get(path)))
+                if before != after and not (_is_hash(before) and any(each.startswith(str(before)) for each in hashes)):
                     yield f"{name}: {path} {_describe(path, before, after)}"
-
-
-def _may_be_same(before: object, after: object) -> bool:
-    if _MASKED in (before, after):
-        return None not in (before, after)
-    return before == after or (_is_hash(before) and _hash(after).startswith(str(before)))
 
 
 def _describe(path: str, before: object, after: object) -> str:

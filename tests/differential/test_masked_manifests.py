@@ -48,7 +48,13 @@ def conclusions_from(text: str) -> list[str]:
     (manifests,) = inputs.applied
     dependencies = find_dependencies(manifests, request)
     waits = (each.need for each in guessed_waits(manifests, dependencies))
-    found = *dependencies.calls, *waits, *facts_in(manifests, dependencies), *mistakes_in(inputs, request)
+    found = (
+        *dependencies.edges,
+        *dependencies.calls,
+        *waits,
+        *facts_in(manifests, dependencies),
+        *mistakes_in(inputs, request),
+    )
     return [*map(repr, found)]
 
 

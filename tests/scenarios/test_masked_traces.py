@@ -17,7 +17,7 @@ from clusterproof.checker.k8s.mistakes.changes.version import Version
 from clusterproof.checker.repository.fixes.diffs import diffs_of
 from clusterproof.checker.repository.fixes.edits import edits_json
 from clusterproof.checker.repository.isolation.masked_texts import masked_texts
-from clusterproof.checker.request.manifest_changes import recorded_fields
+from clusterproof.checker.request.manifest_changes import changes_since, recorded_fields
 from clusterproof.models.kubernetes.api.versions import DEFAULT_VERSION
 from clusterproof.models.kubernetes.explain.catalogue.fix import pod_fix
 
@@ -107,6 +107,14 @@ def test_a_trace_has_no_hash_of_a_password() -> None:
     one, other, larger = (recorded_fields([read(each)]) for each in (shop(), shop("another"), shop(replicas=2)))
 
     assert one == other != larger
+
+
+def test_a_replay_names_a_change_beside_a_mask() -> None:
+    """The masked text of the same manifests is no change."""
+    recorded, masked = recorded_fields([read(shop())]), masked_texts({"": shop()}, [])[""]
+
+    assert not changes_since(recorded, [read(masked)])
+    assert "command[2] has changed" in changes_since(recorded, [read(shop().replace("-h db", "-h other"))])
 
 
 def change(old: dict, new: dict) -> Change:

@@ -34,6 +34,8 @@ SECOND_STEP = "step 2 of 2, after you have applied step 1"
 NEW_RELEASE = "enough for a new release"
 RUNNING_RELEASE = "a running release needs this first; undo it with the value"
 _NO_CONTENT = re.compile(r"\s#.*|[\s\"']")
+_VALUES = ("values",)
+"""The path of a chart's values. Among them, `data` is not that of a ConfigMap."""
 
 
 def diffs_of(fix: Fix, written: Sequence[WrittenObject], secret_values: Collection[str]) -> tuple[Diff, ...]:
@@ -58,7 +60,8 @@ def _two_steps(fix: Fix, first_patch: Yaml, old: WrittenObject, writer: _Writer)
         return attrs.evolve(whole[0], heading=NEW_RELEASE), attrs.evolve(first, heading=RUNNING_RELEASE)
     if not is_of_values:
         before, after = value_of(between.node)["spec"], fix.patches[0]["spec"]
-    lines = tuple(attrs.evolve(line, number=None) for line in writer.fields(node_of(before), merged(before, after)))
+    changed = writer.fields(node_of(before), merged(before, after), _VALUES if is_of_values else ("spec",))
+    lines = tuple(attrs.evolve(line, number=None) for line in changed)
     second = Diff(place=first.place, lines=lines, is_of_values=is_of_values, heading=SECOND_STEP)
     return attrs.evolve(first, heading=FIRST_STEP), second
 
@@ -69,7 +72,7 @@ def _edits(fix: Fix, written: Sequence[WrittenObject], writer: _Writer) -> tuple
         assert first is not None
         place, _ = first.places_of_change(fix.patches[0])
         where = f"{place}, under `set`" if is_check_file(Path(place.file)) else str(place)
-        return (Diff(place=where, lines=tuple(writer.added(values)), is_of_values=True),)
+        return (Diff(place=where, lines=tuple(writer.added(values, _VALUES)), is_of_values=True),)
     diffs = [_diff(patch, object_of(patch, written), writer) for patch in (*fix.documents, *fix.unwritable)]
     # A part of a fix would pass for all of it.
     return () if None in diffs else tuple(each for each in diffs if each and each.lines)

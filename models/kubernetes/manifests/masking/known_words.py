@@ -68,6 +68,8 @@ NODE_GROUP = re.compile(r"--nodes[= ]\d+:(\d{1,9}):(\S+)")
 """The option with which the Cluster Autoscaler gets a group and its largest size."""
 INGRESS_CLASS = re.compile(r"--?(?:controller-class|ingress[-.]class|providers\.kubernetesingress\.ingressclass)=(\S+)")
 """The arguments that limit a controller to a class. They are compared in lower case."""
+_TRAEFIK_ADDRESS = re.compile(r"(?:Host|Path)\w{0,10}\(`[^()]{1,500}\)")
+"""The parts of a rule of Traefik from which the address of a route is read."""
 
 _OF_SHELLS = """bin break busybox case cat dev do done echo else env errexit esac eval exec exit fi for fqdn hostname if
     in inf infinity kill printf py return set sleep tail follow test then timeout until usr while xargs grep"""
@@ -85,5 +87,5 @@ WHOLE_WORDS = (CLIENTS, LOOKUPS, KUBECTL_REQUESTS, ELECTION, _SWITCH, re.compile
 """A word that one of these matches stays, also as the name of an option."""
 PARTS_OF_WORDS = (HOST_KEY, NOT_NEEDED, VOTES, re.compile(r"proxy|exit|quit|(?i:delete)|[cC]omplete|succeeded"))
 """What these find in a word stays behind its mask: `db_host` becomes `masked1_host`."""
-OPTIONS_WITH_VALUES = (JAVA_HEAP, NODE_HEAP, NODE_GROUP, INGRESS_CLASS)
-"""These options stay together with their values."""
+OPTIONS_WITH_VALUES = (JAVA_HEAP, NODE_HEAP, NODE_GROUP, INGRESS_CLASS, _TRAEFIK_ADDRESS)
+"""These stay together with their values."""

@@ -6,13 +6,15 @@ from collections.abc import Iterable, Iterator, Sequence
 from itertools import repeat
 from typing import Any
 
+from attrs import evolve
+
 from clusterproof.data_classes import frozen
 from clusterproof.models.kubernetes.api.masks import numbered_mask
 from clusterproof.models.kubernetes.api.written import at, items_of
 from clusterproof.models.kubernetes.manifests.kinds import READERS
 from clusterproof.models.kubernetes.manifests.live_objects import LAST_APPLIED
 from clusterproof.models.kubernetes.manifests.masking.read_fields import LABELS, read_fields, without_free_texts
-from clusterproof.models.kubernetes.manifests.masking.texts import WORD, TextMask
+from clusterproof.models.kubernetes.manifests.masking.texts import WORD, TextMask, is_known
 from clusterproof.models.kubernetes.manifests.names import DATA_KEY
 from clusterproof.models.kubernetes.manifests.secret_values import MASK, SecretValues
 
@@ -33,7 +35,17 @@ def masked_objects(objects: Sequence[Any], secrets: SecretValues, names: Iterabl
         return masks.setdefault(word, numbered_mask(len(masks) + 1))
 
     texts = TextMask(mask_of, {*names, *words_of_names(objects)})
-    return [_masked_object(each, texts, secrets) for each in objects]
+    # A Secret often has the name of its database, or its port. Masks for all copies would only break the scripts.
+    shown = {word for each in objects for word in _address_of(each)}
+    values = {each for each in secrets.values if each not in shown and not is_known(each)}
+    return [_masked_object(each, texts, evolve(secrets, values=values)) for each in objects]
+
+
+def _address_of(item: Any) -> list[str]:
+    """The name, the namespace and the ports of a Service."""
+    ports = (at(each, "port") for each in items_of(at(item, "spec", "ports")))
+    words = at(item, "metadata", "name"), at(item, "metadata", "namespace"), *ports
+    return [*map(str, words)] if at(item, "kind") == "Service" else []
 
 
 def masked_part(value: Any, path: Sequence[str], secrets: SecretValues) -> Any:
@@ -118,8 +130,8 @@ class _Masking:
                 program = next(iter(items_of(fields.get("command"))), image)
                 yield key, [*self._words(str(program).rpartition("/")[2], value)]
             elif key == "binaryData" and isinstance(value, dict):
-                masks = {name: self.texts.mask_of(str(each)).encode() for name, each in value.items()}
-                yield key, {name: base64.b64encode(each).decode() for name, each in masks.items()}
+                masks = {name: self.texts.mask_of(str(each)).encode() for name, each in value.items() if each}
+                yield key, value | {name: base64.b64encode(each).decode() for name, each in masks.items()}
             elif key != LAST_APPLIED:  # it repeats the whole object
                 is_kept, is_value = read.get(key) is not None, key == "value" and "name" in fields
                 masked = self.below(value, read.get(key), str(fields["name"]) if is_value and not is_kept else key)

@@ -3,10 +3,12 @@
 import re
 from collections.abc import Collection, Iterator
 
+from clusterproof.models.kubernetes.manifests.masking.known_words import HOST_KEY
+
 _WORD = r"pass(?:word|wd|phrase)s?|(?:require|master)(?:pass|auth)|basic.?auth|secret.?key"
-_ENDING = r"(?<!proxy_)(?<![cs]gi_)(?<!grpc_)pass|pwd|psw|psk|secret|token|key|salt|credentials?|(?<![a-z])(?:pw|pin)"
-"""nginx names hosts with keys such as `proxy_pass`."""
-_KEY = re.compile(rf"(?:{_ENDING})\Z|(?:{_WORD})(?!.*(?:host|url|service|server)\Z)", re.IGNORECASE)
+_ENDING = r"(?<![cs]gi_)(?<!grpc_)pass|pwd|psw|psk|secret|token|key|salt|credentials?|(?<![a-z])(?:pw|pin)"
+"""nginx names hosts with keys such as `fastcgi_pass`."""
+_KEY = re.compile(rf"(?:{_ENDING})\Z|{_WORD}", re.IGNORECASE)
 
 _NAME = r"(?<![\w.-])(?P<key>[\w.-]{1,100})"
 _VALUE = r"""(?:\\?"([^"\n]{1,500}?)\\?"|'([^'\n]{1,500})'|([^\s"'`;&,)}<]{1,500}))"""
@@ -17,7 +19,8 @@ _PLACES = (
     r""":([^\s/@"',:]{1,200})@""",  # in a URL
     rf"""(?<!\S)(?:-u|--user)[ =]?["']?[\w.@-]{{1,100}}:{_VALUE}""",
     rf"(?<![\w-])(?:redis|valkey)-cli(?= )[^\n;|&]{{0,200}}? -a {_VALUE}",
-    rf"(?<![\w:.-])(?<!-h )(?:mysql|maria|mongo|sshpass)[\w-]{{0,20}}(?= )[^\n;|&]{{0,200}}? -p ?{_VALUE}",
+    rf"(?<![\w:.-])(?:mysql|maria)[\w-]{{0,20}}(?= )[^\n;|&]{{0,200}}? -p{_VALUE}",
+    rf"(?<![\w:.-])(?<!-h )(?<!host )(?:mongo(?:sh|dump|restore)?|sshpass)(?= )[^\n;|&]{{0,200}}? -p ?{_VALUE}",
 )
 _PATTERNS = tuple(map(re.compile, _PLACES))
 
@@ -28,7 +31,7 @@ def is_password(key: str, value: str, names: Collection[str]) -> bool:
     >>> [is_password(each, "db", {"db"}) for each in ("DB_PASSWORD", "--apiKey", "TOKEN_URL", "proxy_pass", "--secret")]
     [True, True, False, False, False]
     """
-    return bool(_KEY.search(key)) and not (key == "--secret" and value in names)
+    return bool(_KEY.search(key)) and not HOST_KEY.search(key) and not (key == "--secret" and value in names)
 
 
 def passwords_in(text: str, names: Collection[str]) -> Iterator[tuple[int, int]]:

@@ -8,7 +8,7 @@ from clusterproof.models.kubernetes.api.rest.kinds import served_kinds
 from clusterproof.models.kubernetes.api.rest.schemas import Schema, built_in_schema
 from clusterproof.models.kubernetes.api.written import at
 from clusterproof.models.kubernetes.manifests.inventory import AUTOSCALER_STATUS, VERSION
-from clusterproof.models.kubernetes.manifests.live_objects import STATUS_PARTS, only
+from clusterproof.models.kubernetes.manifests.live_objects import ROLLOUT, STATUS_PARTS, only
 from clusterproof.models.kubernetes.manifests.operator_kinds.generation import fields_read
 from clusterproof.models.kubernetes.manifests.operator_kinds.table import table_of
 from clusterproof.models.kubernetes.manifests.provisioners import parameters_read
@@ -34,10 +34,11 @@ _ANNOTATIONS_READ = (
 """The prefixes of the annotations whose value is read, and is more than a switch, a count or a name."""
 
 _FREE_TEXTS = frozenset(
-    """args binaryData command data description gitRepo gmsaCredentialSpec mountOptions options password stringData
-    token url volumeAttributes""".split()  # noqa: SIM905
+    """args command description gitRepo gmsaCredentialSpec mountOptions options password token url
+    volumeAttributes""".split()  # noqa: SIM905
 )
 """The fields of built-in kinds that Kubernetes only hands on to another program."""
+_DATA = ("binaryData", "data", "stringData")
 _FREE_INSIDE = {("env", "value"), ("httpGet", "path"), ("httpHeaders", "value"), ("terminated", "message")}
 LABELS = frozenset({"labels", "matchLabels", "nodeSelector", "selector"})
 """Users choose the keys in these, so a key there is no field."""
@@ -49,19 +50,20 @@ def _whole(*names: str) -> dict[str, Parts]:
 
 _RULES: Parts = {"matches": _whole("headers", "path"), "backendRefs": _whole("group", "kind", "name", "namespace")}
 _MESH_RULES: Parts = {"match": _whole("uri"), "route": _whole("destination")}
+_TRAEFIK: Parts = {"routes": _whole("services")}
 _SERVICES = _whole("activeService", "canaryService", "previewService", "stableService")
 _STRATEGY: Parts = {"blueGreen": _SERVICES, "canary": _SERVICES}
 _TARGET: Parts = _whole("creationPolicy", "name") | {"template": _whole("mergePolicy")}
 _SPECS_READ: Mapping[str, Parts] = {
     **dict.fromkeys(GATEWAY_ROUTES, _whole("hostnames", "parentRefs") | {"rules": _RULES}),
-    **dict.fromkeys(TRAEFIK_ROUTES, _whole("routes")),
+    **dict.fromkeys(TRAEFIK_ROUTES, _TRAEFIK),
     "Certificate": _whole("secretName"),
     "ExternalSecret": {"target": _TARGET},
     "Gateway": _whole("gatewayClassName", "listeners", "selector", "servers"),
     "GatewayClass": _whole("controllerName"),
     "IngressClassParams": _whole("targetType"),
     "NodePool": _whole("disruption", "limits", "template"),
-    "Rollout": _whole("selector", "template", "workloadRef") | {"strategy": _STRATEGY},
+    ROLLOUT: _whole("selector", "workloadRef") | {"strategy": _STRATEGY},
     "Route": _whole("alternateBackends", "host", "path", "port", "to"),
     "ScaledObject": _whole("advanced", "scaleTargetRef"),
     "VerticalPodAutoscaler": _whole("resourcePolicy", "targetRef", "updatePolicy"),
@@ -82,15 +84,19 @@ def read_fields(item: dict[str, Any]) -> Any:
     read = only(item, {"apiVersion": True, "kind": True, "spec": _SPECS_READ.get(kind, {}), "status": STATUS_PARTS})
     if entry := table_of().get((version.rpartition("/")[0], kind)):
         read["spec"] = read.get("spec") or fields_read(entry, item.get("spec"))
+    if kind == ROLLOUT and (template := at(item, "spec", "template")):
+        read["spec"]["template"] = _in_schema(template, built_in_schema("core.v1.PodTemplateSpec"))
     read["metadata"] = _in_schema(item.get("metadata"), built_in_schema("meta.v1.ObjectMeta"))
     return without_free_texts(read)
 
 
 def _in_schema(value: Any, schema: Schema) -> Any:
-    """A value without the fields that Kubernetes does not know, such as a misspelt `command`."""
+    """A value without what Kubernetes does not know, such as a misspelt `command`, or a text for a variable."""
     if isinstance(value, list):
         return [_in_schema(each, schema.items) for each in value]
-    if not isinstance(value, dict) or schema.values:
+    if not isinstance(value, dict):
+        return None if schema.type in ("array", "object") else value
+    if schema.values:
         return value
     known = {key: _in_schema(each, schema.fields[key]) for key, each in value.items() if key in schema.fields}
     return known | {key: each for key, each in value.items() if key in schema.other_fields}
@@ -98,19 +104,25 @@ def _in_schema(value: Any, schema: Schema) -> Any:
 
 def without_free_texts(value: Any, field: str = "") -> Any:
     """A part of an object with None for the texts that only guesses read. field: the key that it stands under."""
-    if field in _FREE_TEXTS:
-        return dict.fromkeys(value) if isinstance(value, dict) else None
     if isinstance(value, list):
         return [without_free_texts(each, field) for each in value]
     if not isinstance(value, dict) or field in LABELS:
         return value
-    return {key: None if _is_free(key, value, field) else without_free_texts(each, key) for key, each in value.items()}
+    return {
+        key: _keys_of(each) if _is_free(key, value, field) else without_free_texts(each, key)
+        for key, each in value.items()
+    }
+
+
+def _keys_of(value: Any) -> dict[str, None] | None:
+    return dict.fromkeys(value) if isinstance(value, dict) else None
 
 
 def _is_free(key: str, fields: Mapping[str, Any], parent: str) -> bool:
     if parent == "annotations":
         return not key.startswith(_ANNOTATIONS_READ)
-    if parent == "parameters" and "kind" not in fields:  # those of an IngressClass name an object
+    if parent == "parameters":
         return key.lower() not in parameters_read()
-    is_address = parent == "headers" and str(fields.get("name")).lower() == "host"  # a route may name it in this way
-    return (parent, key) in _FREE_INSIDE or (key == "value" and "name" in fields and not is_address)
+    if key == "value" and "name" in fields:
+        return (parent, str(fields["name"]).lower()) != ("headers", "host")  # a route may name its address in this way
+    return key in _FREE_TEXTS or (parent, key) in _FREE_INSIDE or (key in _DATA and not parent)

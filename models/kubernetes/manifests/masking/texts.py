@@ -61,11 +61,12 @@ class TextMask:
         if word is None or any(each.match(piece.string, piece.start()) for each in (_NUMBER, _SHORT_OPTION)):
             return True
         service = word.removesuffix(_LINK).lower().replace("_", "-") if word.endswith(_LINK) else word
-        return _is_known(word) or service in self.names or _OF_A_NAME.sub("", word) in self.names
+        return is_known(word) or service in self.names or _OF_A_NAME.sub("", word) in self.names
 
 
 @lru_cache(maxsize=2**14)
-def _is_known(word: str) -> bool:
+def is_known(word: str) -> bool:
+    """Whether a guess reads the whole word."""
     return any(each.fullmatch(word) for each in known_words.WHOLE_WORDS) or word in _parts_read(word)
 
 

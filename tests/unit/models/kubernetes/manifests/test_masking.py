@@ -12,7 +12,7 @@ from support.kubernetes.builder import service, thing, workload
 
 from clusterproof.models.kubernetes.api.masks import NUMBERED_MASK, may_be_equal
 from clusterproof.models.kubernetes.manifests.live_objects import LAST_APPLIED
-from clusterproof.models.kubernetes.manifests.masking.objects import masked_objects
+from clusterproof.models.kubernetes.manifests.masking.objects import masked_objects, masked_part
 from clusterproof.models.kubernetes.manifests.secret_values import SecretValues
 
 BESIDE = [*map(service, ("postgres", "kafka-headless")), thing("Secret", "webhook-cert")]
@@ -126,7 +126,11 @@ ELSEWHERE = [
     custom(anything=["PLANTED"], name="PLANTED", users={"PLANTED": "admin"}),
     workload(container={"comand": ["PLANTED"]}),
     thing("Service", "web", marks={"example.org/snippet": "PLANTED"}),
-    thing("StorageClass", "disk", "storage.k8s.io/v1", parameters={"restuserkey": "PLANTED"}, mountOptions=["PLANTED"]),
+    thing("StorageClass", "disk", "storage.k8s.io/v1", parameters={"kind": "Managed", "user": "PLANTED"}),
+    thing("PersistentVolume", "disk", spec={"mountOptions": ["PLANTED"]}),
+    workload(container={"env": ["A=PLANTED"]}),
+    workload(container={"environment": {"A": "PLANTED"}}) | {"apiVersion": "argoproj.io/v1alpha1", "kind": "Rollout"},
+    thing("IngressRoute", "web", "traefik.io/v1alpha1", spec={"routes": [{"match": "Header(`X-A`, `PLANTED`)"}]}),
     thing("ScaledObject", "web", "keda.sh/v1alpha1", spec={"triggers": [{"metadata": {"host": "PLANTED"}}]}),
     thing("Cluster", "db", "postgresql.cnpg.io/v1", spec={"instances": 3, "bootstrap": {"sql": ["PLANTED"]}}),
     thing("Pod", "web", status={"containerStatuses": [{"state": {"terminated": {"message": "PLANTED"}}}]}),
@@ -169,6 +173,9 @@ def test_a_key_masks_what_would_stay(password: str) -> None:
         ("certgen --secret=webhook-cert", "M --M=webhook-cert"),
         ("PASSWORD=$(cat /a) psql --no-password postgres -p 5432", "M=$(cat /M) psql --M postgres -p 5432"),
         ("--verbose=very much!", "--M"),
+        ("wait-for-it --host mariadb -p 3307; wait-for --host mongo -p 1", ""),
+        ("PASSWORD_RESET_ENDPOINT=http://postgres", "M_ENDPOINT=http://postgres"),
+        ("Host(`shop.example.com`) && PathPrefix(`/cart`)", ""),
     ],
 )
 def test_what_a_guess_reads_stays(text: str, kept: str) -> None:
@@ -185,6 +192,7 @@ def test_fields_that_are_read_stay() -> None:
         thing("StorageClass", "disk", "storage.k8s.io/v1", parameters={"skuName": "Premium_ZRS"}),
         thing("ConfigMap", "cluster-autoscaler-status", data={"status": "name: pool-a"}),
         thing("Cluster", "db", "postgresql.cnpg.io/v1", spec={"affinity": {"topologyKey": "example.org/rack"}}),
+        thing("ConfigMap", "from-a-cluster", binaryData={"logo.png": ""}),
         service(selector={"url": "shop"}),
     ]
 
@@ -206,6 +214,22 @@ def test_a_password_like_a_host_leaves_the_host() -> None:
     found = masked(thing("ConfigMap", "settings", data={"PASSWORD": "postgres", "HOST": "postgres"}))
 
     assert found["data"] == {"PASSWORD": "masked1", "HOST": "postgres"}
+
+
+def test_a_secret_leaves_the_address_of_a_service() -> None:
+    """A trace would not replay without it, but any other copy of a value goes."""
+    objects = [entry("wait", "mysql -h postgres -P 5432; sleep 4711"), service("postgres", ports=[{"port": 5432}])]
+
+    found, _ = masked_objects(objects, SecretValues({"mysql", "postgres", "5432", "4711"}))
+
+    assert found["data"]["wait"] == "mysql -h postgres -P 5432; sleep ***"
+
+
+def test_the_values_of_a_chart_have_no_data() -> None:
+    """Charts of search engines have a group of that name."""
+    part = {"data": {"podManagementPolicy": "Parallel"}}
+
+    assert masked_part(part, ("values",), SecretValues()) == part != masked_part(part, (), SecretValues())
 
 
 def test_the_last_applied_configuration_goes() -> None:
