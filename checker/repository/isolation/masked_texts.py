@@ -8,7 +8,6 @@ from functools import lru_cache
 from itertools import islice
 from pathlib import Path
 
-from clusterproof.models.kubernetes.api.masks import NUMBERED_MASK
 from clusterproof.models.kubernetes.manifests.dumps import parse_manifests
 from clusterproof.models.kubernetes.manifests.files import read_manifests
 from clusterproof.models.kubernetes.manifests.lists import flatten
@@ -23,14 +22,13 @@ def masked_texts(
     """The texts of a request, without their comments and all else that is not parsed.
 
     names: as for `masked_objects`.
-    applied: the paths that are applied later. If there are masks, such a file joins the texts, because a word in it
-    would differ from its own mask, and start a rollout.
+    applied: the paths that are applied later. Such a file joins the texts, because a word in it would differ from its
+    own mask, and start a rollout.
     """
-    values, names = frozenset(value for each in known for value in each.values), frozenset(names)
-    if any(map(NUMBERED_MASK.search, _masked((*texts.values(),), values, names))):
-        files = (name for name in applied if name not in texts and Path(name).is_file())
-        texts = {**texts, **{name: read_manifests(Path(name)) for name in files}}
-    return dict(zip(texts, _masked((*texts.values(),), values, names), strict=True))
+    files = (name for name in applied if name not in texts and Path(name).is_file())
+    texts = {**texts, **{name: read_manifests(Path(name)) for name in files}}
+    values = frozenset(value for each in known for value in each.values)
+    return dict(zip(texts, _masked((*texts.values(),), values, frozenset(names)), strict=True))
 
 
 @lru_cache(maxsize=8)  # a run writes many traces

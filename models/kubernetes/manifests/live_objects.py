@@ -15,7 +15,7 @@ from clusterproof.models.kubernetes.manifests.admission_policies import BINDINGS
 from clusterproof.models.kubernetes.manifests.certificates import validity_of
 from clusterproof.models.kubernetes.manifests.inventory import SERVED_CERTIFICATE, VERSION
 from clusterproof.models.kubernetes.manifests.jobs import JOB_PARTS
-from clusterproof.models.kubernetes.manifests.operator_kinds.generation import annotations_read, fields_read
+from clusterproof.models.kubernetes.manifests.operator_kinds.generation import fields_read
 from clusterproof.models.kubernetes.manifests.operator_kinds.table import table_of
 from clusterproof.models.kubernetes.manifests.pod_status import MIRROR, POD_PARTS
 from clusterproof.models.kubernetes.manifests.resizes import HELD_PARTS, RESIZE_PENDING
@@ -78,10 +78,7 @@ def reduced(item: Object) -> Object | None:
     metadata.pop("managedFields", None)
     metadata.get("annotations", {}).pop(LAST_APPLIED, None)
     if _is_operator_kind(item) and item["kind"] != ROLLOUT:
-        annotations = metadata.pop("annotations", None) or {}
         entry = table_of().get((item["apiVersion"].rpartition("/")[0], item["kind"]))
-        if entry and (read := annotations_read(entry, annotations)):
-            metadata["annotations"] = read
         spec = {} if entry is None else {"spec": fields_read(entry, item.get("spec"))}
         return {"apiVersion": item["apiVersion"], "kind": item["kind"], "metadata": metadata, **spec}
     if item["kind"] == "Route":

@@ -258,12 +258,6 @@ def fields_read(entry: OperatorKind, spec: object) -> Any:
     return _kept(spec, [path[1:] for path in paths])
 
 
-def annotations_read(entry: OperatorKind, annotations: Mapping[str, str]) -> dict[str, str]:
-    """The annotations of an object that its entry reads."""
-    paths = set(paths_in(entry.parts, ("metadata",)))
-    return {key: value for key, value in annotations.items() if ("metadata", "annotations", key) in paths}
-
-
 def _kept(value: Any, paths: Sequence[tuple[str, ...]]) -> Any:
     if () in paths or not isinstance(value, Mapping | list):
         return value
