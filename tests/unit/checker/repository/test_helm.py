@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import json
 import subprocess
 from pathlib import Path
 
@@ -33,6 +34,17 @@ def test_values_come_from_the_user_the_environment_or_the_chart():
     assert place(read({"values-prod.yaml": THREE}), "shop-shop", replicas=2) == "web.replicas values-prod.yaml:2"
     found = read({"mine.yaml": "\nweb: {replicas: 4}"}, values=("mine.yaml",))
     assert (replicas(found), place(found, "shop-shop", replicas=2)) == ({"shop-shop": 4}, "web.replicas mine.yaml:2")
+
+
+@pytest.mark.slow
+def test_values_of_any_size_count():
+    """Helm 4.2 drops a values file of exactly 4096 bytes that has no line end."""
+    values = {"web": {"replicas": 4}, "note": ""}
+    values["note"] = "x" * (4096 - len(json.dumps(values)))
+
+    assert replicas(read({**chart("."), "mine.yaml": json.dumps(values) + "\n"}, values=("mine.yaml",))) == {
+        "shop-shop": 4
+    }
 
 
 @pytest.mark.slow
