@@ -64,14 +64,14 @@ runs:
         echo "id=$(echo "$GITHUB_WORKFLOW $GITHUB_JOB $ARGS" | cksum | cut -d ' ' -f 1)" >> "$GITHUB_OUTPUT"
         echo "charts=${XDG_CACHE_HOME:-$HOME/.cache}/clusterproof/charts" >> "$GITHUB_OUTPUT"
     # Anybody's fork can read the cache of a public repository. Charts are saved only if this step has run.
-    - uses: actions/cache/restore@v5
+    - uses: actions/cache/restore@v6
       id: restored
       if: inputs.cache == 'true' && github.event.repository.private && contains(inputs.args, '--fetch')
       with:
         path: ${{ steps.job.outputs.charts }}
         key: clusterproof-charts-${{ steps.job.outputs.id }}-
         restore-keys: clusterproof-charts-${{ steps.job.outputs.id }}-
-    - uses: actions/setup-python@v6
+    - uses: actions/setup-python@v7
       with:
         python-version: ${{ inputs.python-version }}
         update-environment: false
@@ -187,7 +187,7 @@ runs:
           sum=$(find "$CHARTS" -name '*.tgz' | sort | cksum | cut -d ' ' -f 1)
           echo "key=clusterproof-charts-$ID-$sum" >> "$GITHUB_OUTPUT"
         fi
-    - uses: actions/cache/save@v5
+    - uses: actions/cache/save@v6
       if: ${{ !cancelled() && steps.charts.outputs.key && steps.charts.outputs.key != steps.restored.outputs.cache-matched-key }}
       with:
         path: ${{ steps.job.outputs.charts }}

@@ -16,7 +16,7 @@ from pathlib import Path
 from typing import NamedTuple
 from urllib.request import urlopen
 
-HELM, KUSTOMIZE, KUBECTL = "v4.2.0", "v5.8.1", "v1.34.3"
+HELM, KUSTOMIZE, KUBECTL = "v4.3.3", "v5.8.3", "v1.38.0"
 TIMEOUT_SECONDS = 120
 SYSTEMS = ("Linux", "Darwin")
 
