@@ -209,7 +209,9 @@ class Reader:
             timeout=300,
             check=False,
         )
-        if done.returncode != code:
+        if "internal error" in done.stdout + done.stderr:  # under pytest, it has the exit code of a counterexample
+            yield f"{command.typed}: has crashed\n{done.stdout}\n{done.stderr}"
+        elif done.returncode != code:
             yield f"{command.typed}: exit code {done.returncode}, not {code}\n{done.stdout}\n{done.stderr}"
         elif (line := missing(command.shown, done.stdout + done.stderr)) is not None:
             yield f"{command.typed}: {line!r} was not printed there\n{done.stdout}\n{done.stderr}"
