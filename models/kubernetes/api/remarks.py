@@ -35,7 +35,7 @@ class Remark:
     """For MISSING_PORT, the one that the route names."""
     text: str
     is_refused: bool = False
-    """Whether the object is deployed, and `kubectl apply` certainly fails for it."""
+    """Whether the object is deployed, and `kubectl apply` or its controller certainly refuses it."""
     may_be_refused: bool = False
     """Whether it only says that some clusters refuse the object."""
     about: tuple[str, str, str] = ("", "", "")

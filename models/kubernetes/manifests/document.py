@@ -45,9 +45,10 @@ class Document:
     def warn(
         self, line: int, path: str, remark: str, flaw: Flaw = Flaw.DOUBTFUL_VALUE, *, may_be_refused: bool = False
     ) -> None:
-        """Record that a valid field is probably a mistake."""
+        """Record that a field is probably a mistake, or that a controller refuses it as invalid."""
         text, source = self.sentence(path, remark), Source(self.file, line)
-        self._remarks[Remark(flaw=flaw, part=path, source=source, text=text, may_be_refused=may_be_refused)] = None
+        found = Remark(flaw=flaw, part=path, source=source, text=text, may_be_refused=may_be_refused)
+        self._remarks[evolve(found, is_refused=flaw is Flaw.INVALID_FIELD)] = None
 
     def sentence(self, path: str, remark: str) -> str:
         """A remark on a field, with the name of the object."""

@@ -89,7 +89,8 @@ def _gateway(parent: object, own: str) -> ObjectKey:
 def missing_backends(written: Sequence[WrittenObject], services: Sequence[Service]) -> Iterator[Remark]:
     """A remark for each Service or port that gets requests from outside, and that is not in the manifests."""
     known = {(each.metadata.namespace, each.metadata.name): each for each in services}
-    unique = {(each.by.source, each.namespace, each.service, each.port): each for each in routes(written)}
+    found = (*routes(written), *_services_of_rollouts(written))
+    unique = {(each.by.source, each.namespace, each.service, each.port): each for each in found}
     for route in unique.values():
         service = known.get((route.namespace, route.service))
         sends = f"{route.by.kind}/{route.by.metadata.name} sends requests to"
@@ -107,6 +108,13 @@ def missing_backends(written: Sequence[WrittenObject], services: Sequence[Servic
             has = ", ".join(str(each.port) for each in service.ports)
             text = f"{sends} port {route.port} of Service/{route.service}, which has only {has}."
             yield remark(flaw=Flaw.MISSING_PORT, port=route.port, text=text)
+
+
+def _services_of_rollouts(written: Sequence[WrittenObject]) -> Iterator[Route]:
+    """Argo Rollouts creates no pod without them. Source: argoproj/argo-rollouts, getReferencedServices"""
+    for each in (each for each in written if each.key[:2] == ("argoproj.io", "Rollout") and not each.is_stored):
+        for path in ("blueGreen.active", "blueGreen.preview", "canary.stable", "canary.canary"):
+            yield from _route(each, "", each.value(f"spec.strategy.{path}Service") or None, None, is_idle=True)
 
 
 def _ingress_routes(ingress: WrittenObject) -> Iterator[Route]:

@@ -44,9 +44,7 @@ def read_deployment(top: Fields) -> Deployment:
         max_surge=max_surge,
         max_unavailable=max_unavailable,
         min_ready_seconds=spec.integer("minReadySeconds", 0, minimum=0),
-        progress_deadline_seconds=spec.integer(
-            "progressDeadlineSeconds", defaults.DEPLOYMENT["progressDeadlineSeconds"], minimum=0
-        ),
+        progress_deadline_seconds=read_progress_deadline(spec),
         progress_deadline_given=spec.has("progressDeadlineSeconds"),
         revision_history_limit=spec.integer(
             "revisionHistoryLimit", defaults.DEPLOYMENT["revisionHistoryLimit"], minimum=0
@@ -54,12 +52,18 @@ def read_deployment(top: Fields) -> Deployment:
         paused=spec.boolean("paused", default=False),
         source=top.source,
     )
-    if deployment.progress_deadline_seconds <= deployment.min_ready_seconds:
-        name = "progressDeadlineSeconds" if spec.has("progressDeadlineSeconds") else "minReadySeconds"
-        spec.fail(name, "progressDeadlineSeconds must exceed minReadySeconds; write a longer deadline")
     spec.close()
     top.close()
     return deployment
+
+
+def read_progress_deadline(spec: Fields) -> int:
+    """progressDeadlineSeconds, which must exceed minReadySeconds."""
+    deadline = spec.integer("progressDeadlineSeconds", defaults.DEPLOYMENT["progressDeadlineSeconds"], minimum=0)
+    if deadline <= spec.integer("minReadySeconds", 0, minimum=0):
+        name = "progressDeadlineSeconds" if spec.has("progressDeadlineSeconds") else "minReadySeconds"
+        spec.fail(name, "progressDeadlineSeconds must exceed minReadySeconds; write a longer deadline")
+    return deadline
 
 
 def _read_strategy(spec: Fields) -> tuple[str, IntOrPercent, IntOrPercent]:
@@ -81,10 +85,15 @@ def read_rolling_update(
     surge = default["maxSurge"] if given is None else given
     given = read_count_or_percent(rolling, "maxUnavailable")
     unavailable = default["maxUnavailable"] if given is None else given
-    if surge in ZERO and unavailable in ZERO:
-        rolling.fail("maxUnavailable", "is 0 and so is maxSurge, so nothing could ever change; write 1 for one")
+    refuse_zeros(rolling, surge, unavailable)
     rolling.close()
     return surge, unavailable
+
+
+def refuse_zeros(rolling: Fields, surge: IntOrPercent, unavailable: IntOrPercent) -> None:
+    """Raise ManifestError if an update could neither start nor stop a pod."""
+    if surge in ZERO and unavailable in ZERO:
+        rolling.fail("maxUnavailable", "is 0 and so is maxSurge, so nothing could ever change; write 1 for one")
 
 
 def read_replica_set(top: Fields) -> ReplicaSet:

@@ -32,9 +32,9 @@ def unknown_field(facts: ManifestFacts) -> Iterator[Note]:
         yield evolve(note, case="dropped", only_warns=True) if way and way.may_drop_unknown_fields else note
 
 
-@error("A field is invalid or missing", QUOTED, "Correct the field, so that the API server accepts the object.")
+@error("A field is invalid or missing", QUOTED, "Correct the field, so that the cluster accepts the object.")
 def invalid_field(facts: ManifestFacts) -> Iterator[Note]:
-    """No tool gets such an object past the API server."""
+    """No tool gets such an object past the API server, or past the controller of Argo Rollouts."""
     return (note for note, _ in _notes(facts, Flaw.INVALID_FIELD))
 
 
