@@ -4,7 +4,8 @@
 
 FOLDER holds checkouts of kubernetes/api and kubernetes/apimachinery of the server's version. The OpenAPI documents do
 not say which empty fields are written and which are left out, so that is read from the Go types. The fields and
-kinds of the other modelled versions come from the schemas in the package kubernetes-validate.
+kinds of the other modelled versions come from the schemas in the package kubernetes-validate. While that lacks the
+newest version, FOLDER/newest has to be a checkout of kubernetes/api of that version.
 """
 
 from __future__ import annotations
@@ -16,7 +17,7 @@ import tempfile
 from functools import cache
 from pathlib import Path
 
-from kubernetes_validate.utils import schema_contents
+from kubernetes_validate.utils import all_versions, schema_contents
 from observed.control_plane import ControlPlane
 from observed.edge_manifests import api_path
 from observed.probed_rules import Ask, Causes, Prober
@@ -40,6 +41,8 @@ SCALARS = {
 EMPTY = re.compile(r'^\w+ value: (""|0):')
 KEPT = ("type", "enum", "list-type", "list-map-keys", "map-type", "patch-merge-key", "patch-strategy", "required")
 GO_FIELD = re.compile(r'^\t(?:\w+\s+)?(\S+)\s+`[^`]*json:"([^"]*)"', re.MULTILINE)
+KINDS = "x-kubernetes-group-version-kind"
+LIFECYCLE = r"\*(\w+)\) APILifecycle{}\(\).*\n\treturn 1, (\d+)"
 
 
 @cache
@@ -118,17 +121,43 @@ def recorded(get, sources: Path) -> dict:
     return {"version": get("/version"), "resources": resources, "types": types}
 
 
-def add_other_versions(data: dict) -> None:
+def definitions(minor: int, sources: Path) -> dict:
+    """Return the types of a version, each with the names of its fields and its kinds."""
+    if any(each.startswith(f"1.{minor}") for each in all_versions()):
+        file = f"kubernetes-json-schema/v1.{minor}.0-local-strict/_definitions.json"
+        return schema_contents(file, f"1.{minor}.0")["$defs"]
+    return definitions_in_go(minor, sources)
+
+
+def definitions_in_go(minor: int, sources: Path) -> dict:
+    """Return the same from kubernetes/api. The types of other repositories are taken from the version before."""
+    before = definitions(minor - 1, sources)
+    found = {name: each for name, each in before.items() if not name.startswith("io.k8s.api.")}
+    for register in sorted(sources.glob("newest/*/v*/register.go")):
+        folder, group = register.parent, re.search(r'GroupName = "(.*)"', register.read_text())[1]
+        text = "".join(each.read_text() for each in folder.glob("zz_generated.prerelease-lifecycle.go"))
+        introduced, removed = (dict(re.findall(LIFECYCLE.format(each), text)) for each in ("Introduced", "Removed"))
+        for struct in go_structs(folder):
+            name = f"io.k8s.api.{folder.parent.name}.{folder.name}.{struct}"
+            kinds = before.get(name, {}).get(KINDS, [])
+            if introduced.get(struct) == str(minor):
+                kinds = [{"group": group, "version": folder.name, "kind": struct}]
+            if removed.get(struct) == str(minor):
+                kinds = []
+            found[name] = {"properties": go_fields(folder, struct), KINDS: kinds}
+    return found
+
+
+def add_other_versions(data: dict, sources: Path) -> None:
     """Add the fields and kinds that this server lacks, each with the modelled minor versions that have it."""
     served = {f"{version} {each['kind']}" for version, entries in data["resources"].items() for each in entries}
     kinds = data["other-kinds"] = {}
     for minor in range(OLDEST, NEWEST + 1):
-        file = f"kubernetes-json-schema/v1.{minor}.0-local-strict/_definitions.json"
-        for name, schema in schema_contents(file, f"1.{minor}.0")["$defs"].items():
+        for name, schema in definitions(minor, sources).items():
             own, fields = data["types"].get(short(name)), schema.get("properties", {})
             for field in sorted(fields.keys() - own["properties"].keys()) if own else ():
                 own.setdefault("other-fields", {}).setdefault(field, []).append(minor)
-            for each in schema.get("x-kubernetes-group-version-kind", ()):
+            for each in schema.get(KINDS, ()):
                 kind = "{group}/{version} {kind}".format(**each).lstrip("/")
                 if kind not in served and not own and not kind.endswith("List"):
                     kinds.setdefault(kind, []).append(minor)
@@ -176,7 +205,7 @@ def main() -> None:
         try:
             plane.start_api_server()
             data = recorded(lambda path: plane.session.get(plane.server + path).json(), Path(sys.argv[1]))
-            add_other_versions(data)
+            add_other_versions(data, Path(sys.argv[1]))
             add_probed_rules(data, plane)
         finally:
             plane.stop()

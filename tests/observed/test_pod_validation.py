@@ -12,7 +12,7 @@ from observed.test_new_pods import new_namespace, theirs
 from support.kubernetes.builder import read, thing, with_metadata
 from support.kubernetes.validation import ACCEPTED, ON_APPLY, PODS, TEMPLATES, outcome
 
-from clusterproof.models.kubernetes.api.versions import known_version
+from clusterproof.models.kubernetes.api.versions import accepted_version
 from clusterproof.models.kubernetes.decisions.admission.pod_creation import create_pod
 from clusterproof.models.kubernetes.decisions.admission.surroundings import Surroundings
 from clusterproof.models.kubernetes.decisions.scheduling.requests import pod_requests
@@ -26,7 +26,7 @@ pytestmark = pytest.mark.slow
 def version(api_server: ControlPlane) -> str:
     """Return the version of the API server."""
     answer = api_server.session.get(f"{api_server.server}/version", timeout=60).json()
-    return known_version(f"{answer['major']}.{answer['minor'].removesuffix('+')}")
+    return accepted_version(f"{answer['major']}.{answer['minor'].removesuffix('+')}")
 
 
 @pytest.mark.parametrize("name", TEMPLATES)

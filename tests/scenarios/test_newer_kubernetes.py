@@ -5,7 +5,7 @@ from __future__ import annotations
 from pathlib import Path
 
 import pytest
-from support.harness.commands import Ran
+from support.harness.commands import Ran, run_on
 from support.kubernetes import dumps
 from support.kubernetes.builder import (
     QUEUE,
@@ -15,6 +15,7 @@ from support.kubernetes.builder import (
     autoscaler,
     budget,
     init,
+    probe,
     read,
     requests,
     service,
@@ -64,6 +65,61 @@ def test_newer_nodes_limit_a_proof() -> None:
     assert not limits_of(checked(mended, workers(NEXT), UPGRADE, f"--set=kubernetes_version=1.{NEWEST}"))
 
 
+@pytest.mark.parametrize("option", [f"--set=kubernetes_version={NEXT}", "--cluster=kind.yaml"])
+def test_a_newer_setting_or_image_counts_like_newer_nodes(option: str) -> None:
+    """It is taken for the newest release, with the same limit."""
+    kind = {"apiVersion": "kind.x-k8s.io/v1alpha4", "kind": "Cluster"}
+    Path("kind.yaml").write_text(as_text(kind | {"nodes": [{"role": "control-plane", "image": f"node:v{NEXT}.0"}]}))
+
+    ran = run_on(["prove", "--event=rollout", option], workload())
+
+    assert (ran.code, [each["code"] for each in ran.cell()["limits"]]) == (0, ["unmodelled-version"])
+
+
+def recreated(**fields: object) -> Object:
+    """Return StatefulSet/web with the strategy Recreate."""
+    return workload(kind="StatefulSet", replicas=2, updateStrategy={"type": "Recreate"}, **fields)
+
+
+@pytest.mark.parametrize("policy", ["OrderedReady", "Parallel"])
+def test_a_recreated_stateful_set_comes_back(policy: str) -> None:
+    """Its rollout is checked like any other, and its strategy gets no warning."""
+    ran = run_on("prove --event=rollout --set=kubernetes_version=1.38", recreated(podManagementPolicy=policy))
+
+    assert (ran.code, ran.cell()["shown"], ran.diagnostics) == (0, "PROVED", [])
+
+
+def test_a_recreated_stateful_set_is_down_during_its_rollout() -> None:
+    """A drill names the strategy as the cause."""
+    objects = recreated(container=probe("readiness", "true")), service()
+
+    ran = run_on("drill --event=rollout --fail-on=outages --set=kubernetes_version=1.38", *objects)
+
+    assert (ran.code, "has the strategy Recreate" in ran.screen) == (1, True)
+
+
+@pytest.mark.parametrize("command", ["prove", "drill"])
+@pytest.mark.parametrize(("version", "app", "code"), [("1.34", "web", 1), ("1.35", "web", 0), ("1.35", "wep", 1)])
+def test_pods_get_the_zone_of_their_node(command: str, version: str, app: str, code: int) -> None:
+    """A Service may select it from 1.35 on, but its other labels still have to match."""
+    of_zone = service(selector={"app": app, "topology.kubernetes.io/zone": "a"})
+
+    ran = run_on([command, "--event=rollout", f"--set=kubernetes_version={version}"], workload(), of_zone)
+
+    assert (ran.code, "wrong-selector" in ran.screen) == (code, bool(code))
+
+
+@pytest.mark.parametrize(("app", "code"), [("wep", 1), ("web", 0)])
+def test_a_change_may_break_the_service_of_a_zone(app: str, code: int) -> None:
+    """It had pods before, although no template has that label."""
+    zone = {"topology.kubernetes.io/zone": "a"}
+    Path("old.yaml").write_text(as_text(workload(), service("front", selector={"app": "web", **zone})))
+
+    ran = run_on("prove --from=old.yaml", workload(replicas=3), service("front", selector={"app": app, **zone}))
+
+    assert (ran.code, "wrong-selector" in ran.screen) == (code, bool(code))
+
+
 @pytest.mark.parametrize("command", ["check", "explore"])
 def test_newer_nodes_are_named_without_events(command: str, capsys: pytest.CaptureFixture[str]) -> None:
     """Older ones are still refused."""
@@ -79,7 +135,10 @@ def test_newer_nodes_are_named_without_events(command: str, capsys: pytest.Captu
     assert main(words) == 2
 
 
-@pytest.mark.parametrize(("manifest", "before", "first"), [(TO_ZERO, "1.36", "1.37"), (service("3d"), "1.35", "1.36")])
+@pytest.mark.parametrize(
+    ("manifest", "before", "first"),
+    [(TO_ZERO, "1.36", "1.37"), (service("3d"), "1.35", "1.36"), (recreated(), "1.37", "1.38")],
+)
 def test_an_object_is_accepted_from_its_release_on(manifest: Object, before: str, first: str) -> None:
     """Before that, the error names the release."""
     assert len(read(manifest, version=first).written) == 1

@@ -88,16 +88,11 @@ def test_scores_do_not_help_where_one_node_is_left(scheduler: str) -> None:
     assert "crash-node" in ran.out
 
 
-@pytest.mark.parametrize(
-    ("setting", "why"),
-    [
-        ("workers=100", "of more than 100 nodes only a part is scored, and there are 101"),
-        ("kubernetes_version=1.36", "scores are known for Kubernetes before 1.36, and this is 1.36"),
-    ],
-)
-def test_scores_that_are_not_known(setting: str, why: str, capsys: pytest.CaptureFixture[str]) -> None:
+def test_scores_that_are_not_known(capsys: pytest.CaptureFixture[str]) -> None:
     """A cluster whose scores are unknown is refused in one line with --scheduler highest-score, but not by default."""
     check("highest-score", APART)
 
-    assert main(["check", "check.yaml", "--set", setting]) == 2
+    why = "of more than 100 nodes only a part is scored, and there are 101"
+
+    assert main(["check", "check.yaml", "--set", "workers=100"]) == 2
     assert capsys.readouterr().err == f"clusterproof: check.yaml:5: scope.scheduler: {why}; write any-feasible-node\n"

@@ -29,8 +29,6 @@ from clusterproof.models.kubernetes.setup.workloads import full_name
 
 GATE: Difference = "MaxUnavailableStatefulSet"
 VERSION_WITH_GATE = CHANGED_IN[GATE][-1]
-_TRIED_VERSION = f"{CHANGED_IN[GATE][0]}.0"
-"""This release had the gate on, and differs from its later patches in nothing else."""
 _ZONE_EVENTS = tuple(each for each in EVENTS if each.kind is Kind.ZONE_LOSS)
 """Any fix that lets pods move may bring them into one zone, unless a rule forbids it. That is a cost, and no veto."""
 _OTHER_EVENTS = tuple(each for each in EVENTS if not each.compared_with and each not in _ZONE_EVENTS)
@@ -73,7 +71,7 @@ def _with_gate(cluster: DrilledCluster, name: str) -> Iterator[TriedFix]:
     workload = application_of(cluster, name).workload(name)
     is_parallel = isinstance(workload, api.StatefulSet) and workload.pod_management_policy == "Parallel"
     if is_parallel and not has(cluster.topology.kubernetes_version, GATE):
-        newer = attrs.evolve(cluster, topology=attrs.evolve(cluster.topology, kubernetes_version=_TRIED_VERSION))
+        newer = attrs.evolve(cluster, topology=cluster.topology.with_release(VERSION_WITH_GATE))
         yield TriedFix(workload=name, fix=None, cause="podManagementPolicy: Parallel", cluster=newer)
 
 

@@ -53,7 +53,7 @@ def verdict_of(fix: TriedFix, subject: Subject, pair: Pair, deadline: float) -> 
         return Verdict.UNDETERMINED
     running = attrs.evolve(cluster.manifests, services=(), webhook_configurations=())
     names = REPLACED_TWICE if NODE_FAILURE in pair else REPLACED_ONCE  # pods on a failed node keep their names
-    lacks_scores = why_not_scored(len(cluster.topology.nodes), cluster.topology.kubernetes_version)
+    lacks_scores = why_not_scored(len(cluster.topology.nodes))
     scope = Scope(
         default_faults=False,
         faults={action_name(each): FaultBudget() for each in pair if not is_planned(each)},

@@ -134,6 +134,8 @@ def _rule_of_stateful_set(c: Cluster, s: StatefulSetId) -> str:
     spec = statefulset_controller.manifest_of(c, s)
     if spec.strategy == "OnDelete":
         return _ON_DELETE
+    if spec.strategy == "Recreate":
+        return ""
     rule = "a StatefulSet replaces the next pod only when the others are ready"
     if spec.partition:
         return f"{rule}, and none below partition: {spec.partition}"

@@ -9,12 +9,9 @@ import re
 from collections.abc import Mapping
 from typing import Literal
 
-OLDEST, NEWEST = 29, 37
+OLDEST, NEWEST = 29, 38
 KNOWN = f"1.{OLDEST} to 1.{NEWEST}"
-DEFAULT_VERSION = "1.35"
-
-Accepted = Literal["modelled", "also newer", "all"]
-"""The releases of Kubernetes 1 that a reader of nodes accepts."""
+DEFAULT_VERSION = "1.37"
 
 Difference = Literal[
     "BalanceWithThePod",
@@ -33,9 +30,11 @@ Difference = Literal[
     "OrderedNamespaceDeletion",
     "PodLevelResources",
     "PodLifecycleSleepAction",
+    "PodTopologyLabelsAdmission",
     "ReadinessOutlastsKubelet",
     "RelaxedServiceNameValidation",
     "ReplacementOfBrokenPods",
+    "StatefulSetRecreateStrategy",
     "TimeZoneColumn",
 ]
 
@@ -53,7 +52,9 @@ CHANGED_IN: Mapping[Difference, tuple[str, ...]] = {
     # pod-level requests get their defaults after admission: https://github.com/kubernetes/kubernetes/pull/140514
     "LatePodLevelDefaults": ("1.37",),
     "PodLifecycleSleepAction": ("1.30",),
+    "PodTopologyLabelsAdmission": ("1.35",),
     "RelaxedServiceNameValidation": ("1.36",),
+    "StatefulSetRecreateStrategy": ("1.38",),
     # the gate ChangeContainerStatusOnKubeletRestart is off
     "ReadinessOutlastsKubelet": ("1.35",),
     # an update of a Parallel StatefulSet begins with them: https://github.com/kubernetes/kubernetes/pull/139466
@@ -78,27 +79,19 @@ _VERSION = re.compile(r"v?(\d{1,3})\.(\d{1,3})(?:\.(\d{1,3}))?(?:[-+][0-9A-Za-z.
 _LAST_PATCH = 1000
 
 
-def known_version(text: str) -> str:
+def accepted_version(text: str, *, accepts_older: bool = False) -> str:
     """The version in a text such as 1.35, v1.35.4 or v1.35.4-gke.100, without the provider's suffix.
 
-    Raises ValueError, with what to write instead, for anything else and for an unsupported version.
+    A release that is not modelled also loses its patch. Raises ValueError, with what to write instead, for anything
+    else and for a release that is too old.
     """
     found = _VERSION.fullmatch(text)
     if found is None:
         raise ValueError(f"{text!r} is not a version of Kubernetes; write one from {KNOWN}")
-    if found[1] != "1" or not OLDEST <= int(found[2]) <= NEWEST:
+    minor = int(found[2])
+    if found[1] != "1" or (minor < OLDEST and not accepts_older):
         raise ValueError(f"Kubernetes {found[1]}.{found[2]} is not known; write a version from {KNOWN}")
-    return ".".join(filter(None, found.groups()))
-
-
-def accepted_version(text: str, accepted: Accepted) -> str:
-    """The same, but a release that is accepted without being modelled gives its number, such as 1.99."""
-    found = _VERSION.fullmatch(text)
-    if found and found[1] == "1":
-        minor = int(found[2])
-        if (minor > NEWEST and accepted != "modelled") or (minor < OLDEST and accepted == "all"):
-            return f"1.{minor}"
-    return known_version(text)
+    return ".".join(filter(None, found.groups())) if OLDEST <= minor <= NEWEST else f"1.{minor}"
 
 
 def nearest_version(version: str) -> str:

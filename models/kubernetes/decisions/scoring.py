@@ -1,6 +1,6 @@
 """Which feasible node the scheduler chooses: any with the highest score.
 
-The weights are those of the default profile of Kubernetes 1.29 to 1.35. ImageLocality is left out: where every node
+The weights are those of the default profile of Kubernetes 1.29 to 1.37. ImageLocality is left out: where every node
 has every image, it gives all of them the same.
 Source: pkg/scheduler/schedule_one.go (prioritizeNodes, selectHost), pkg/scheduler/apis/config/v1/default_plugins.go
 """
@@ -10,7 +10,6 @@ from __future__ import annotations
 from collections.abc import Mapping, Sequence
 from functools import partial
 
-from clusterproof.models.kubernetes.api.versions import CHANGED_IN, has
 from clusterproof.models.kubernetes.decisions.last_call import cache_last_call
 from clusterproof.models.kubernetes.decisions.scheduling.inter_pod_affinity_scoring import inter_pod_affinity_score
 from clusterproof.models.kubernetes.decisions.scheduling.node_affinity import node_affinity_score
@@ -26,13 +25,10 @@ MAX_SCORED_NODES = 100
 """With more nodes, the scheduler scores only some of them. Source: schedule_one.go, numFeasibleNodesToFind"""
 
 
-def why_not_scored(nodes: int, kubernetes_version: str) -> str:
+def why_not_scored(nodes: int) -> str:
     """The reason why the model cannot compute the scores for a cluster; empty if it can."""
     if nodes > MAX_SCORED_NODES:
         return f"of more than {MAX_SCORED_NODES} nodes only a part is scored, and there are {nodes}"
-    if has(kubernetes_version, "BalanceWithThePod"):
-        first = CHANGED_IN["BalanceWithThePod"][0]
-        return f"scores are known for Kubernetes before {first}, and this is {kubernetes_version}"
     return ""
 
 

@@ -42,7 +42,7 @@ class StatefulSetView:
     pod_management_policy: str = "OrderedReady"
     """OrderedReady or Parallel."""
     strategy: str = "RollingUpdate"
-    """RollingUpdate or OnDelete."""
+    """RollingUpdate, OnDelete or Recreate."""
     partition: int = 0
     """Lower ordinals, counted from `start`, keep the current revision."""
     max_unavailable: IntOrPercent | None = None
@@ -83,11 +83,15 @@ def update_stateful_set(view: StatefulSetView, pods: Iterable[StatefulPod]) -> t
     """The writes of one sync, in their order; with policy Parallel they are sent in batches, in no particular order.
 
     A sync creates missing pods, then deletes surplus pods, then deletes old pods for an update. With policy
-    OrderedReady, each write waits until all earlier pods are available.
+    OrderedReady, each write waits until all earlier pods are available. With Recreate, all old pods go first.
 
-    Source: stateful_set_control.go, updateStatefulSet
+    Source: stateful_set_control.go, updateStatefulSet and recreateDeleteAndWait
     """
     sync = _Sync.of(view, pods)
+    if view.strategy == "Recreate":
+        old = [pod for pod in (*sync.replicas, *sync.condemned) if pod and pod.revision != view.update_revision]
+        if old:
+            return tuple(Write("delete", pod.ordinal) for pod in old if not pod.terminating)
     if sync.waits():
         return tuple(sync.writes)
     # An update may delete a pod that has ended and was just deleted. The second request changes nothing.
@@ -169,7 +173,7 @@ def new_pod_revision(view: StatefulSetView, ordinal: int) -> str:
 
 def _updates(view: StatefulSetView, replicas: Sequence[StatefulPod | None]) -> tuple[Write, ...]:
     """The old pods to delete for an update. Without maxUnavailable: one, once all higher ordinals are available."""
-    if view.strategy == "OnDelete":
+    if view.strategy != "RollingUpdate":
         return ()
     if view.gate:
         return update_stateful_set_after_invariant_established(view, replicas)
@@ -229,7 +233,7 @@ def update_status(view: StatefulSetView, pods: Iterable[StatefulPod]) -> Statefu
     ready = [pod for pod in everyone if pod.phase == "Running" and pod.ready]
     staying = [pod for pod in everyone if not pod.terminating]
     updated = sum(pod.revision == view.update_revision for pod in staying)
-    is_complete = view.strategy == "RollingUpdate" and updated == len(ready) == len(everyone) == view.replicas
+    is_complete = view.strategy != "OnDelete" and updated == len(ready) == len(everyone) == view.replicas
     current = view.update_revision if is_complete else view.current_revision
     return StatefulSetCounts(
         replicas=len(everyone),

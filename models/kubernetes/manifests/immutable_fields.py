@@ -166,7 +166,7 @@ def _loses_rolling_update(old: WrittenObject, new: WrittenObject) -> bool:
     Source: https://github.com/kubernetes/kubernetes/issues/100151
     """
     path, kind = "spec.updateStrategy.rollingUpdate", "spec.updateStrategy.type"
-    return new.value(kind) != "OnDelete" or bool(old.value(kind)) or old.has(path) or new.has(path)
+    return new.value(kind) not in ("OnDelete", "Recreate") or bool(old.value(kind)) or old.has(path) or new.has(path)
 
 
 def _has_same_scopes(old: WrittenObject, new: WrittenObject) -> bool:
@@ -233,7 +233,7 @@ IMMUTABLE_FIELDS: Mapping[tuple[str, str], tuple[ImmutableField, ...]] = {
             "spec.updateStrategy.type",
             "RollingUpdate",
             _loses_rolling_update,
-            instead="rollingUpdate with partition 0 first, and OnDelete in a later release",
+            instead="rollingUpdate with partition 0 first, and the new type in a later release",
         ),
         ImmutableField("spec.volumeClaimTemplates", defaults=CLAIM_DEFAULTS),
         ImmutableField("spec.revisionHistoryLimit", 10, mutable_where="MutableRevisionHistoryLimit"),

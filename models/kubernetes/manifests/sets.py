@@ -53,11 +53,13 @@ def read_stateful_set(top: Fields) -> StatefulSet:
 
 
 def _read_stateful_strategy(spec: Fields) -> tuple[str, int, IntOrPercent | None]:
-    """The strategy's type, partition and maxUnavailable; the last two have no effect for OnDelete."""
+    """The strategy's type, partition and maxUnavailable; the last two count only for RollingUpdate."""
     strategy = spec.fields_or_empty("updateStrategy")
-    kind = strategy.choice("type", STRATEGIES, "RollingUpdate")
-    if kind == "OnDelete" and strategy.has("rollingUpdate"):
-        strategy.fail("rollingUpdate", "may not be given with type: OnDelete; remove it or write type: RollingUpdate")
+    kind = strategy.choice("type", (*STRATEGIES, "Recreate"), "RollingUpdate")
+    if kind == "Recreate":
+        strategy.require_version("type", "is Recreate", "StatefulSetRecreateStrategy", "RollingUpdate or OnDelete")
+    if kind != "RollingUpdate" and strategy.has("rollingUpdate"):
+        strategy.fail("rollingUpdate", f"may not be given with type: {kind}; remove it or write type: RollingUpdate")
     rolling = strategy.fields_or_empty("rollingUpdate")
     partition = rolling.integer("partition", 0, minimum=0)
     max_unavailable = unless_disabled(rolling, lambda: _read_max_unavailable(rolling))

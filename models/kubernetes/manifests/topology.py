@@ -13,7 +13,7 @@ from pathlib import Path
 from clusterproof.models.kubernetes.api import NodeSpec, PortMapping, Taint, Topology
 from clusterproof.models.kubernetes.api.storage import StorageKind
 from clusterproof.models.kubernetes.api.topology import HOSTNAME
-from clusterproof.models.kubernetes.api.versions import DEFAULT_VERSION, known_version
+from clusterproof.models.kubernetes.api.versions import DEFAULT_VERSION, accepted_version
 from clusterproof.models.kubernetes.manifests.document import Document
 from clusterproof.models.kubernetes.manifests.errors import ManifestError, quoted
 from clusterproof.models.kubernetes.manifests.fields import Fields
@@ -121,9 +121,8 @@ def _read_cluster(top: Fields) -> Topology:
         nodes=nodes,
         default_storage=(NODE_DISK,),
         port_mappings=port_mappings,
-        kubernetes_version=version,
         not_modelled=tuple(top.document.notes()),
-    )
+    ).with_release(version)
 
 
 def _name_nodes(cluster: str, roles: tuple[str, ...], labels: tuple[dict[str, str], ...]) -> tuple[NodeSpec, ...]:
@@ -194,7 +193,7 @@ def _read_version(nodes: tuple[Fields, ...]) -> str:
         if match is None:
             continue
         try:
-            found = known_version(match[1])
+            found = accepted_version(match[1])
         except ValueError as error:
             fields.fail("image", str(error))
         if version not in (None, found):

@@ -71,19 +71,19 @@ def keeps_rolling_update(old: WrittenObject, new: WrittenObject) -> bool:
     A null in the new version removes only the fields that the old one has written. Source: kube-apiserver 1.34
     """
     if new.key[:2] == ("apps", "Deployment"):
-        field, strategy = "spec.strategy", "Recreate"
+        field = "spec.strategy"
         defaults: Defaults = {"maxSurge": "25%", "maxUnavailable": "25%"}
         filled = ["maxSurge", "maxUnavailable"]
         has_block = True
     elif new.key[:2] == ("apps", "StatefulSet"):
-        field, strategy = "spec.updateStrategy", "OnDelete"
+        field = "spec.updateStrategy"
         defaults = {"partition": 0, "maxUnavailable": 1}
         filled = ["partition"]
         # The API server adds the block only if no type is written.
         has_block = old.has(f"{field}.rollingUpdate") if old.is_stored else not old.value(f"{field}.type")
     else:
         return False
-    before, after = (each.value(f"{field}.type") == strategy for each in (old, new))
+    before, after = (each.value(f"{field}.type") in ("OnDelete", "Recreate") for each in (old, new))
     block = f"{field}.rollingUpdate"
     if old.is_stored:
         is_written = old.value(block, defaults) is not None

@@ -8,6 +8,8 @@ from __future__ import annotations
 
 from collections.abc import Mapping
 
+from attrs import evolve
+
 from clusterproof.models.kubernetes.api import (
     Deployment,
     IntOrPercent,
@@ -32,25 +34,18 @@ def read_deployment(top: Fields) -> Deployment:
     """A Deployment with its defaults."""
     metadata = read_metadata(top)
     spec = top.required_fields("spec", SPEC_HINT)
-    template = read_pod_template(spec)
     strategy, max_surge, max_unavailable = _read_strategy(spec)
-    deployment = Deployment(
-        metadata=metadata,
-        replicas=spec.integer("replicas", defaults.DEPLOYMENT["replicas"], minimum=0),
-        replicas_given=spec.has("replicas"),
-        selector=read_workload_selector(spec, template.labels),
-        template=template,
+    deployment = evolve(
+        read_replicated_workload(Deployment, metadata, spec, top.source),
         strategy=strategy,
         max_surge=max_surge,
         max_unavailable=max_unavailable,
-        min_ready_seconds=spec.integer("minReadySeconds", 0, minimum=0),
         progress_deadline_seconds=read_progress_deadline(spec),
         progress_deadline_given=spec.has("progressDeadlineSeconds"),
         revision_history_limit=spec.integer(
             "revisionHistoryLimit", defaults.DEPLOYMENT["revisionHistoryLimit"], minimum=0
         ),
         paused=spec.boolean("paused", default=False),
-        source=top.source,
     )
     spec.close()
     top.close()
@@ -106,10 +101,10 @@ def read_replica_set(top: Fields) -> ReplicaSet:
     return replica_set
 
 
-def read_replicated_workload[ReplicatedWorkload: (ReplicaSet, Rollout)](
+def read_replicated_workload[ReplicatedWorkload: (Deployment, ReplicaSet, Rollout)](
     kind: type[ReplicatedWorkload], metadata: ObjectMeta, spec: Fields, source: Source
 ) -> ReplicatedWorkload:
-    """A ReplicaSet or Rollout with its replicas, selector, template and minReadySeconds."""
+    """A workload with its replicas, selector, template and minReadySeconds."""
     template = read_pod_template(spec)
     return kind(
         metadata=metadata,

@@ -166,15 +166,15 @@ class Suspect:
 
     def _stops_first(self) -> Cause | None:
         workload = self._workload
-        if self._strategy() == "Recreate":
-            return self._cause("stops-first", "spec.strategy.type", case="recreate")
+        strategy = "strategy" if isinstance(workload, api.Deployment) else "updateStrategy"
+        if isinstance(workload, api.Deployment | api.StatefulSet) and workload.strategy == "Recreate":
+            return self._cause("stops-first", f"spec.{strategy}.type", case="recreate")
         if not isinstance(workload, api.Deployment | api.DaemonSet):
             return None
         pods = replicas_of(workload) or len(self._allowed_nodes())
         _, unavailable = resolve_fenceposts(workload.max_surge, workload.max_unavailable, pods)
         if unavailable < pods:
             return None
-        strategy = "strategy" if isinstance(workload, api.Deployment) else "updateStrategy"
         return self._cause("stops-first", f"spec.{strategy}.rollingUpdate.maxUnavailable")
 
     def _without_probe(self) -> Cause | None:

@@ -37,10 +37,10 @@ def with_dead_ends(
     return [*map(with_excuses, (*dead, *addresses))]
 
 
-def never_answering(manifests: api.Manifests, events: Iterable[str]) -> list[ServiceResult]:
+def never_answering(manifests: api.Manifests, events: Iterable[str], version: str) -> list[ServiceResult]:
     """The rows of Services with a wrong selector, which are down in every event."""
     outcomes, found = dict.fromkeys(events, permanent_outage(ACT)), []
-    for service, workload in wrong_selectors(manifests):
+    for service, workload in wrong_selectors(manifests, version):
         name, behind = service_name(service), (full_name(workload),)
         labels = service.selector, selector_of(workload).match_labels
         why = Reason(Why.WRONG_SELECTOR, (Ref.to(service), Ref.to(workload)), data=labels, source=service.source)

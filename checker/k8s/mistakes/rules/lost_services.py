@@ -37,6 +37,7 @@ class _Side:
     """The workloads before or after a change."""
 
     manifests: Manifests
+    version: str
 
     @cached_property
     def workloads(self) -> dict[Ref, Workload]:
@@ -60,15 +61,15 @@ class _Side:
 
     def behind(self, service: Service) -> list[Workload]:
         """The running workloads whose pods a Service selects, or else may select later."""
-        return selected(service, self._index) or [each for each in self._index.workloads if _may_select(service, each)]
+        return selected(service, self._index) or [e for e in self._index.workloads if self.may_select(service, e)]
 
-
-def _may_select(service: Service, workload: Workload) -> bool:
-    """Whether it selects the pods, given the labels that they get only when they run."""
-    if not service.selector or service.metadata.namespace != workload.metadata.namespace:
-        return False
-    dynamic = {key: value for key, value in service.selector.items() if services.is_set_at_run_time(key)}
-    return any(matches_labels(service.selector, {**dynamic, **each}) for each in _labels(workload))
+    def may_select(self, service: Service, workload: Workload) -> bool:
+        """Whether it selects the pods, given the labels that they get only when they run."""
+        if not service.selector or service.metadata.namespace != workload.metadata.namespace:
+            return False
+        wanted = services.without_node_labels(service, self.version)
+        dynamic = {key: value for key, value in wanted.items() if services.is_set_at_run_time(key)}
+        return any(matches_labels(wanted, {**dynamic, **each}) for each in _labels(workload))
 
 
 def _labels(workload: Workload) -> list[Labels]:
@@ -98,7 +99,7 @@ class _Served:
     def is_switched_off(self) -> bool:
         """Whether this change scales its workload to zero, perhaps under a new name."""
         stopped, own = self.after.stopped - self.before.stopped, {*map(Ref.to, self.earlier)}
-        own.update(ref for ref, each in self.after.workloads.items() if _may_select(self.new, each))
+        own.update(ref for ref, each in self.after.workloads.items() if self.after.may_select(self.new, each))
         return not self.staying and not own.isdisjoint(stopped)
 
 
@@ -106,7 +107,7 @@ def _served(facts: ManifestFacts) -> Iterator[_Served]:
     """Without those that lead elsewhere now, and those of operators, whose fields are only assumed."""
     change = facts.change
     assert change is not None
-    before, after = _Side(change.before), _Side(change.after)
+    before, after = (_Side(each, facts.kubernetes_version) for each in (change.before, change.after))
     known = {Ref.to(each): each for each in change.before.services}
     external = services.with_written_endpoints(change.after)
     external |= {str(Ref("Service", ref.name, ref.namespace)) for ref in change.added if ref.kind == "Endpoints"}

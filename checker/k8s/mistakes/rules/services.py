@@ -23,6 +23,8 @@ from clusterproof.groups import grouped
 from clusterproof.models.kubernetes import api
 from clusterproof.models.kubernetes.api.refs import Ref
 from clusterproof.models.kubernetes.api.selectors import REVISION_LABELS, matches_labels, selects_a_leader
+from clusterproof.models.kubernetes.api.topology import REGION, ZONE
+from clusterproof.models.kubernetes.api.versions import has
 from clusterproof.models.kubernetes.decisions.service_ports import Target, targets
 from clusterproof.models.kubernetes.manifests.pod_specs import pod_origins
 from clusterproof.models.kubernetes.setup.constants.documents import name_of
@@ -35,7 +37,7 @@ from clusterproof.models.kubernetes.setup.workloads import (
 )
 
 
-def wrong_selectors(manifests: api.Manifests) -> Iterator[tuple[api.Service, Workload]]:
+def wrong_selectors(manifests: api.Manifests, version: str) -> Iterator[tuple[api.Service, Workload]]:
     """The Services that select no workload by mistake, each with the workload of the same name.
 
     It counts as a mistake if that workload has no Service, or has another value for a label of the selector. Other
@@ -52,7 +54,7 @@ def wrong_selectors(manifests: api.Manifests) -> Iterator[tuple[api.Service, Wor
         workload = workloads.get(name_of(service))
         if workload is None or service_name(service) not in idle or selects_a_leader(service.selector or ()):
             continue
-        labels, wanted = template_of(workload).labels, service.selector or {}
+        labels, wanted = template_of(workload).labels, without_node_labels(service, version)
         if matches_labels(wanted, labels):  # a StatefulSet without replicas has no pod to select
             continue
         if REVISION_LABELS.get(kind_of(workload)) in wanted or ready_pods(service, manifests.status.pods):
@@ -81,9 +83,9 @@ _SELECTS = "It selects {wanted}, but the pods of {1:kind} have {labels}"
 def wrong_selector(facts: ManifestFacts) -> Iterator[Note]:
     """Without a workload of its name, a Service may be meant for the pods of another release."""
     manifests = facts.manifests
-    meant = {Ref.to(service): workload for service, workload in wrong_selectors(manifests)}
-    for service in _without_pods(manifests):
-        ref, selector = Ref.to(service), service.selector or {}
+    meant = {Ref.to(service): workload for service, workload in wrong_selectors(manifests, facts.kubernetes_version)}
+    for service in _without_pods(manifests, facts.kubernetes_version):
+        ref, selector = Ref.to(service), without_node_labels(service, facts.kubernetes_version)
         note = partial(note_on, ref, source=_place(manifests, service, "spec.selector"))
         absence = facts.absence_in(ref.namespace)
         if workload := meant.get(ref):
@@ -112,7 +114,7 @@ def _may_mean_other_pods(service: api.Service, facts: ManifestFacts) -> bool:
     return is_related or any(each.has_alternatives for each in facts.coverage.folders)
 
 
-def _without_pods(manifests: api.Manifests) -> Iterator[api.Service]:
+def _without_pods(manifests: api.Manifests, version: str) -> Iterator[api.Service]:
     """The Services that select none of the pods in their namespace, not even those of a Job.
 
     Those that select a label which pods get only when they run are left out, and those with written endpoints.
@@ -120,7 +122,7 @@ def _without_pods(manifests: api.Manifests) -> Iterator[api.Service]:
     idle = set(services_without_workload(manifests)) - with_written_endpoints(manifests)
     labels = grouped((each.owner.namespace, each.template.labels) for each in pod_origins(manifests))
     for service in (each for each in manifests.services if service_name(each) in idle):
-        selector, near = service.selector or {}, labels.get(service.metadata.namespace, [])
+        selector, near = without_node_labels(service, version), labels.get(service.metadata.namespace, [])
         is_dynamic = any(map(is_set_at_run_time, selector))
         has_pods = any(matches_labels(selector, each) for each in near) or ready_pods(service, manifests.status.pods)
         if near and not is_dynamic and not has_pods:  # a namespace without any pod is filled by other manifests
@@ -136,6 +138,13 @@ def with_written_endpoints(manifests: api.Manifests) -> set[str]:
 def is_set_at_run_time(key: str) -> bool:
     """Whether pods may get a label from their controller, or as a leader."""
     return key in _OF_CONTROLLERS or selects_a_leader([key])
+
+
+def without_node_labels(service: api.Service, version: str) -> api.Labels:
+    """Its selector, without the labels that pods get from their node. Source: plugin/pkg/admission/podtopologylabels"""
+    selector = service.selector or {}
+    copied = [key for key in (ZONE, REGION) if key in selector and has(version, "PodTopologyLabelsAdmission")]
+    return {key: value for key, value in selector.items() if key not in copied}
 
 
 def _has_operator(manifests: api.Manifests, namespace: str) -> bool:

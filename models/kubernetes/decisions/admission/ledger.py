@@ -78,7 +78,7 @@ _SECURITY = _fields(
     modelled="runAsNonRoot runAsUser",
     harmless="runAsGroup",
     appArmorProfile=_unless(Gate.KUBELET, {"type": "Unconfined"}),
-    seccompProfile=_fields(modelled="type", localhostProfile=Gate.CONTAINER),
+    seccompProfile=_fields(modelled="type", localhostProfile=Gate.CONTAINER, oci=Gate.CONTAINER),
     seLinuxOptions=_fields(modelled="role type user", harmless="level"),
     windowsOptions=_fields(
         harmless="runAsUserName",
@@ -91,6 +91,7 @@ _CONTAINER_SECURITY = _SECURITY | _fields(
     modelled="allowPrivilegeEscalation privileged",
     harmless="readOnlyRootFilesystem",
     capabilities=_fields(modelled="add drop"),
+    cgroupOptions=Gate.KUBELET,
     procMount=_unless(Gate.CONTAINER, "Default"),
 )
 _POD_SECURITY = _SECURITY | _fields(
@@ -124,6 +125,7 @@ CONTAINER = _fields(
     harmless="args command image stdin stdinOnce terminationMessagePath terminationMessagePolicy tty workingDir",
     env=_fields(harmless="name value", valueFrom=VALUE_FROM),
     envFrom=_fields(harmless="prefix", configMapRef=_REFERENCE, secretRef=_REFERENCE),
+    hostCgroupNamespace=Gate.KUBELET,
     imagePullPolicy=_unless(Gate.IMAGE, "Always", "IfNotPresent"),
     lifecycle=_fields(harmless="stopSignal", postStart=HOOK, preStop=HOOK),
     livenessProbe=PROBE,
@@ -211,6 +213,7 @@ POD_SPEC = _fields(
     imagePullSecrets=_fields(harmless="name"),
     initContainers=CONTAINER,
     os=_fields(name=_unless(Gate.KUBELET, "linux")),
+    podNetwork=_unless(Gate.KUBELET, "Default"),
     readinessGates=Gate.READINESS,
     resourceClaims=Gate.DEVICES,
     resources=RESOURCES,
@@ -234,12 +237,12 @@ KINDS = {
             MutatingWebhookConfiguration Namespace NetworkPolicy Node PersistentVolume PersistentVolumeClaim Pod
             PodDisruptionBudget PriorityClass ReplicaSet RuntimeClass Secret Service StatefulSet StorageClass
             ValidatingWebhookConfiguration""",
-        harmless="""APIService Binding CSIDriver CertificateSigningRequest ClusterRole ClusterRoleBinding
-            ComponentStatus ControllerRevision CustomResourceDefinition EndpointSlice Endpoints Event Eviction
-            EvictionRequest FlowSchema IPAddress IngressClass Lease LeaseCandidate LocalSubjectAccessReview PodTemplate
-            PriorityLevelConfiguration ResourcePoolStatusRequest Role RoleBinding Scale SelfSubjectAccessReview
-            SelfSubjectReview SelfSubjectRulesReview ServiceCIDR StorageVersion StorageVersionMigration
-            SubjectAccessReview TokenRequest TokenReview""",
+        harmless="""APIService AuthorizationConditionsReview Binding CSIDriver CertificateSigningRequest ClusterRole
+            ClusterRoleBinding ComponentStatus ControllerRevision CustomResourceDefinition EndpointSlice Endpoints
+            Event Eviction EvictionRequest FlowSchema IPAddress IngressClass Lease LeaseCandidate
+            LocalSubjectAccessReview PodTemplate PriorityLevelConfiguration ResourcePoolStatusRequest Role
+            RoleBinding Scale SelfSubjectAccessReview SelfSubjectReview SelfSubjectRulesReview ServiceCIDR
+            StorageVersion StorageVersionMigration SubjectAccessReview TokenRequest TokenReview""",
     ),
     # These matter only to pods with a field that has the same gate.
     **_each("DeviceClass DeviceTaintRule ResourceClaim ResourceClaimTemplate ResourceSlice", Gate.DEVICES),

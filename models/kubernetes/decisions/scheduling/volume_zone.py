@@ -9,9 +9,8 @@ from collections.abc import Iterator
 
 from clusterproof.models.kubernetes.api import NodeSpec
 from clusterproof.models.kubernetes.api.storage import PersistentVolume
-from clusterproof.models.kubernetes.api.topology import ZONE
+from clusterproof.models.kubernetes.api.topology import REGION, ZONE
 
-REGION = "topology.kubernetes.io/region"
 TOPOLOGY_LABELS = {
     ZONE: ZONE,
     REGION: REGION,

@@ -23,7 +23,6 @@ from clusterproof.models.kubernetes.manifests.updates import RefusedUpdate, keep
 TO_RECREATE = (
     "set maxSurge to 0 and maxUnavailable to 1, apply that, and then use the strategy Recreate without rollingUpdate"
 )
-TO_ON_DELETE = "set rollingUpdate.partition to 0, apply that, and then use the strategy OnDelete without rollingUpdate"
 _FIRST_SPECS = {
     "Deployment": {"strategy": {"rollingUpdate": {"maxSurge": 0, "maxUnavailable": 1}}},
     "StatefulSet": {"updateStrategy": {"rollingUpdate": {"partition": 0}}},
@@ -48,7 +47,9 @@ def refused_on_the_server(old: WrittenObject, new: WrittenObject) -> RefusedUpda
         return None
     if new.kind == "Deployment":
         return RefusedUpdate(old, new, "spec.strategy.type", TO_RECREATE)
-    return RefusedUpdate(old, new, "spec.updateStrategy.type", TO_ON_DELETE)
+    field = "spec.updateStrategy.type"
+    then = f"and then use the strategy {new.value(field)} without rollingUpdate"
+    return RefusedUpdate(old, new, field, f"set rollingUpdate.partition to 0, apply that, {then}")
 
 
 def steps_for(patch: Mapping[str, Any], existing: WrittenObject | None = None) -> str:

@@ -23,10 +23,13 @@ _REFUSED = {
     },
 }
 """By the end of a path that begins with the kind, and has no indexes."""
+_ADDED = {"apps.v1.StatefulSet.spec.updateStrategy.type": ("Recreate",)}
+"""The values that the recorded server lacks. Their readers know from which version on they are valid."""
 
 
 def allowed_values(root: Schema, steps: Steps) -> list[str]:
     """What a field of an object may have, except the empty string; nothing if the field is no enumeration."""
     path = ".".join((root.name, *(each for each in steps if isinstance(each, str))))
     refused = next((values for end, values in _REFUSED.items() if path.endswith(end)), ())
-    return [each for each in root.at(steps).rules.get("enum", ()) if each and each not in refused]
+    listed = (*root.at(steps).rules.get("enum", ()), *_ADDED.get(path, ()))
+    return [each for each in listed if each and each not in refused]

@@ -80,7 +80,7 @@ Command = Callable[..., Any]
         ),
         (
             ["check", "hello-server", "--set", "kubernetes_version=two"],
-            "--set kubernetes_version=two: 'two' is not a version of Kubernetes; write one from 1.29 to 1.37",
+            "--set kubernetes_version=two: 'two' is not a version of Kubernetes; write one from 1.29 to 1.38",
         ),
         (
             ["check", "hello-server", "-f", "x.yaml"],

@@ -231,9 +231,7 @@ def test_everybody_with_a_choice_looks_at_all() -> None:
 
 
 def test_scores_that_are_not_known() -> None:
-    """Scores are refused for more than 100 nodes, and from Kubernetes 1.36 on, because upstream computes them
-    differently.
-    """
+    """Scores are refused for more than 100 nodes, because upstream then scores only some."""
     many = topology(1)
     workers = tuple(attrs.evolve(many.nodes[1], name=f"w{n}") for n in range(MAX_SCORED_NODES))
     many = attrs.evolve(many, nodes=(many.nodes[0], *workers))
@@ -241,8 +239,6 @@ def test_scores_that_are_not_known() -> None:
 
     with pytest.raises(ValueError, match="of more than 100 nodes only a part is scored, and there are 101"):
         cluster_system([manifests(pod())], many, scope)
-    with pytest.raises(ValueError, match=r"scores are known for Kubernetes before 1\.36, and this is 1\.36"):
-        cluster_system([manifests(pod())], topology(1, version="1.36"), scope)
     cluster_system([manifests(pod())], many, Scope(start="apply"))
     cluster_system([manifests(pod())], topology(1, version="1.29"), scope)
 

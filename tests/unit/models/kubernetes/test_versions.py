@@ -4,30 +4,36 @@ from __future__ import annotations
 
 import pytest
 
-from clusterproof.models.kubernetes.api.versions import CHANGED_IN, Difference, has, known_version
+from clusterproof.models.kubernetes.api.versions import CHANGED_IN, Difference, accepted_version, has
 
 
 @pytest.mark.parametrize(
     ("text", "version"),
-    [("1.29", "1.29"), ("v1.35.4", "1.35.4"), ("1.37.0-gke.100", "1.37.0"), ("v1.33.5+k3s1", "1.33.5")],
+    [
+        ("1.29", "1.29"),
+        ("v1.35.4", "1.35.4"),
+        ("1.37.0-gke.100", "1.37.0"),
+        ("v1.33.5+k3s1", "1.33.5"),
+        ("v1.99.2", "1.99"),
+    ],
 )
 def test_known_versions_are_read_without_what_providers_add(text: str, version: str) -> None:
     """Versions from kind images, from users and from real nodes are understood, with or without a provider's suffix."""
-    assert known_version(text) == version
+    assert accepted_version(text) == version
 
 
-@pytest.mark.parametrize("text", ["1.28", "1.38", "2.0", "0.35"])
+@pytest.mark.parametrize("text", ["1.28", "2.0", "0.35"])
 def test_unknown_versions_are_refused_with_the_known_range(text: str) -> None:
     """An unknown version is refused with the known range."""
-    with pytest.raises(ValueError, match=r"is not known; write a version from 1\.29 to 1\.37$"):
-        known_version(text)
+    with pytest.raises(ValueError, match=r"is not known; write a version from 1\.29 to 1\.38$"):
+        accepted_version(text)
 
 
 @pytest.mark.parametrize("text", ["", "latest", "1", "1.35.0.1", "1.35 ", "1.٣٥"])
 def test_what_is_no_version_is_refused(text: str) -> None:
     """Text that is not a version is refused."""
     with pytest.raises(ValueError, match="is not a version of Kubernetes; write one from"):
-        known_version(text)
+        accepted_version(text)
 
 
 @pytest.mark.parametrize(
@@ -47,4 +53,4 @@ def test_a_gate_is_on_again_later() -> None:
 @pytest.mark.parametrize("difference", CHANGED_IN)
 def test_every_difference_tells_known_versions_apart(difference: Difference) -> None:
     """Every difference in the table exists in some known versions and not in others."""
-    assert {has(f"1.{minor}", difference) for minor in range(29, 38)} == {False, True}
+    assert {has(f"1.{minor}", difference) for minor in range(29, 39)} == {False, True}

@@ -10,6 +10,7 @@ from typing import Any
 import pytest
 from support.kubernetes.builder import Object, claim, disk, mounts, read, thing, with_metadata, workload
 
+from clusterproof.models.kubernetes.api.rest.schemas import built_in
 from clusterproof.models.kubernetes.api.starts import Gate
 from clusterproof.models.kubernetes.decisions.admission import ledger
 from clusterproof.models.kubernetes.decisions.admission.pod_creation import create_pod
@@ -42,6 +43,9 @@ def test_the_ledger_is_complete(age: int) -> None:
     folders = (files("kubernetes_validate") / "kubernetes-json-schema").iterdir()
     newest = sorted((each for each in folders if each.name.endswith("-local")), key=str, reverse=True)
     types = json.loads((newest[age] / "_definitions.json").read_text(encoding="utf-8"))["$defs"]
+    for name, own in types.items():  # our own schema may be newer than that package
+        for field in built_in()["types"].get(".".join(name.split(".")[-3:]), {}).get("other-fields", ()):
+            own["properties"].setdefault(field, {})
     objects = (each for each in types.values() if "ObjectMeta" in str(each.get("properties", {}).get("metadata")))
     kinds = {name["kind"] for each in objects for name in each.get("x-kubernetes-group-version-kind", ())}
 

@@ -85,6 +85,10 @@ def test_restricted_limits_volumes() -> None:
         (34, {}, {"securityContext": {"runAsNonRoot": False}}, True),
         (34, {"securityContext": {"runAsNonRoot": False}}, {"hostUsers": False}, True),
         (35, {"securityContext": {"runAsNonRoot": False}}, {"hostUsers": False}, False),
+        (35, {"securityContext": {"procMount": "Unmasked"}}, {"hostUsers": False}, True),
+        (36, {}, {"securityContext": {"sysctls": [{"name": "net.ipv4.tcp_notsent_lowat"}]}}, True),
+        (37, {}, {"securityContext": {"sysctls": [{"name": "net.ipv4.tcp_notsent_lowat"}]}}, False),
+        (37, {}, {"securityContext": {"sysctls": [{"name": "net.ipv4.tcp_slow_start_after_idle"}]}}, False),
     ],
 )
 def test_each_version_has_rules_of_its_own(

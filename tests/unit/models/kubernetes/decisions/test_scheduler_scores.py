@@ -141,6 +141,14 @@ def test_equal_parts_are_balanced() -> None:
     assert balanced(pod, sized(4000, 10000), sized(6000, 10000)) == [87, 100]
 
 
+def test_from_1_36_the_change_of_the_balance_counts() -> None:
+    """No change scores 75, and each point that the pod gains or loses counts half."""
+    lacks_cpu, even = sized(4000, 8000, asking({"memory": 4000})), sized(4000, 8000)
+
+    assert balanced(asking({"cpu": 2000}), lacks_cpu, even, version="1.36") == [87, 62]
+    assert balanced(asking({"cpu": 1000, "memory": 2000}), lacks_cpu, even, version="1.36") == [75, 75]
+
+
 def test_a_part_is_at_most_one() -> None:
     """A resource with more requests than capacity counts as fully used."""
     assert balanced(asking({"cpu": 900, "memory": 500}), sized(600, 1000)) == [75]

@@ -278,3 +278,13 @@ def test_an_undo_goes_back_to_the_newest_other_revision() -> None:
 
     assert rollback_revision(revisions, "a") == RevisionView("b", 2)
     assert rollback_revision(revisions[:1], "a") is None
+
+
+def test_recreate_waits_until_all_old_pods_are_gone() -> None:
+    """It deletes them at once, also a surplus or broken one, and then creates the new ones in order."""
+    view = a_set(strategy="Recreate")
+
+    assert deleted(view, [pod(0, "old", ready=False), pod(1), pod(2, "old"), pod(3, "old")]) == [0, 2, 3]
+    assert update_stateful_set(view, [pod(2, "old", terminating=True)]) == ()
+    assert update_stateful_set(view, []) == (Write("create", 0, "new"),)
+    assert update_status(view, map(pod, range(3))).current_revision == "new"

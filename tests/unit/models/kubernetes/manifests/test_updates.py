@@ -154,7 +154,7 @@ def test_what_the_api_server_refuses_is_refused(kind: str, old: str, new: str, f
             f"spec: {{{WORKLOAD}}}",
             f"spec: {{{WORKLOAD}, updateStrategy: {{type: OnDelete}}}}",
             "spec.updateStrategy.type",
-            "rollingUpdate with partition 0 first, and OnDelete in a later release",
+            "rollingUpdate with partition 0 first, and the new type in a later release",
         ),
         (
             "PersistentVolumeClaim",
