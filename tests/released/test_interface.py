@@ -25,7 +25,7 @@ UNLISTED = {"model"}
 """The settings that are still accepted, but have no effect. The changelog names these, too."""
 GONE_CODES = {"unsearched-event"}
 """The codes that no run gives any more, as the changelog says."""
-UPGRADE_STEPS = {"0.10.0-no-events": "--fault crash-container=1"}
+UPGRADE_STEPS = {"0.10.0-no-events": "--fault crash-container=1", "0.10.0-overlaps": "--set kubernetes_version=1.35"}
 """What the changelog adds to a command of the lists of JSON keys."""
 GONE_KEYS = {"0.10.0-no-events": ("unrecovered", "diagnostics[]", "properties[].limits")}
 """The beginnings of the keys with which that command warned of an event, which the default question now fails for."""

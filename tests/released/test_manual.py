@@ -54,6 +54,10 @@ FOUND_A_FLAW = re.compile(r"REFUTED|OUTAGE|PropertyFailed|Mismatch|AssertionErro
 """pytest also exits with 1 if a name or a parameter is gone."""
 UPGRADE_STEPS = {
     "clusterproof drill --event drain --event worker-lost": "clusterproof drill shop --event drain --event worker-lost",
+    "clusterproof explore --overlaps -f queue.yaml --out found": (
+        "echo 'scope: {kubernetes_version: \"1.35\"}' >> queue.clusterproof.yaml && "
+        "clusterproof explore --overlaps -f queue.yaml --set kubernetes_version=1.35 --out found"
+    ),
     "pytest -v web.clusterproof.yaml": (
         "echo 'faults: {crash-container: 1}' >> web.clusterproof.yaml && pytest -v web.clusterproof.yaml"
     ),

@@ -36,6 +36,7 @@ QUORUM = as_text(
     app("web", pause(5), kind="StatefulSet", replicas=3, podManagementPolicy="Parallel", marks=said(quorum="2")),
     budget(maxUnavailable=1),
 )
+WITHOUT_GATE = "--set=kubernetes_version=1.36"
 NO_FAULTS = [f"--fault={name}=0" for name in ("crash-node", "crash-container", "stop-control-plane")]
 
 
@@ -112,7 +113,7 @@ def test_the_fix_of_a_rollout_says_what_it_costs(workers: int) -> None:
 @pytest.mark.slow
 def test_a_quorum_is_never_told_to_start_in_order() -> None:
     """A rollout takes a second member for 15 seconds after a drain, unless Kubernetes has the feature gate."""
-    ran = explored(QUORUM, *NO_FAULTS)
+    ran = explored(QUORUM, *NO_FAULTS, WITHOUT_GATE)
     (window,) = ran.data["overlaps"]["findings"][0]["windows"]
     assert (ran.code, window["events"], window["seconds"]) == (1, ["drain", "rollout"], 15)
     assert "OrderedReady" not in ran.out
@@ -188,7 +189,7 @@ def test_a_test_fails_for_pairs_that_were_not_tried() -> None:
 def test_the_picture_of_the_manual_is_current(checkout: Checkout) -> None:
     """docs/pictures/outage.svg is what the example draws; copy it from `--out` after a change."""
     docs = checkout.root / "docs"
-    explored((docs / "examples/overlap/queue.yaml").read_text(encoding="utf-8"), *NO_FAULTS, "--out=out")
+    explored((docs / "examples/overlap/queue.yaml").read_text(encoding="utf-8"), *NO_FAULTS, WITHOUT_GATE, "--out=out")
     drawn = Path("out/overlap-Service-queue.svg").read_text(encoding="utf-8")
     assert drawn == (docs / "pictures/outage.svg").read_text(encoding="utf-8")
 

@@ -52,6 +52,7 @@ def test_service_by_which_pods_find_each_other() -> None:
 )
 def test_service_that_misses_the_workload_of_its_name(selector: str, wrong: bool) -> None:
     """A Service whose workload has another value of a label is wrong, even if another Service selects the pods."""
-    found = wrong_selectors(manifests(service("kafka", yaml.safe_load(f"{{{selector}}}")), service("all", KAFKA)))
+    services = service("kafka", yaml.safe_load(f"{{{selector}}}")), service("all", KAFKA)
+    found = wrong_selectors(manifests(*services), "1.37")
 
     assert [one.metadata.name for one, _ in found] == ["kafka"] * wrong

@@ -103,9 +103,9 @@ def test_mistakes_in_a_service_are_refused(refusal, spec, message):
     assert message in refusal(service(spec))
 
 
-def test_a_service_name_starts_with_a_letter(refusal):
-    """In the default version, the name of a Service must start with a letter, unlike the names of other objects."""
-    assert "metadata.name: begins with a digit" in refusal(service("{ports: [{port: 80}]}").replace("web", "1web"))
+def test_a_service_name_may_start_with_a_digit(load):
+    """In the default version it may, like the names of other objects."""
+    assert load(service("{ports: [{port: 80}]}").replace("web", "1web")).services[0].metadata.name == "1web"
 
 
 def test_a_node_port_belongs_to_one_service(load, refusal):

@@ -118,7 +118,7 @@ ON_DELETE = "updateStrategy: {type: OnDelete, rollingUpdate: {maxUnavailable: 1}
         ),
         (
             "updateStrategy: {type: Recreate}",
-            'spec.updateStrategy.type: "Recreate" is unknown; write RollingUpdate or OnDelete',
+            "spec.updateStrategy.type: is Recreate, which Kubernetes 1.37 refuses; write RollingUpdate or OnDelete",
         ),
         (ON_DELETE, "spec.updateStrategy.rollingUpdate: may not be given with type: OnDelete"),
         (
