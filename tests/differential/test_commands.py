@@ -92,7 +92,7 @@ IN_PLACE = {"rollingUpdate": {"maxSurge": 0, "maxUnavailable": 1}}
 SIDECAR = {"containers": [{"name": "web", "image": "web:1"}, {"name": "proxy", "image": "envoy:1", **READY}]}
 STORED_AT_ZERO = with_metadata(autoscaler(0, 2, metrics=[QUEUE]), uid="1")
 """The API server has accepted it, so the default version of Kubernetes does not refuse it."""
-ARGO_ROLLOUT = workload("cart") | {"apiVersion": "argoproj.io/v1alpha1", "kind": "Rollout"}
+ARGO_ROLLOUT = workload("cart", strategy={"canary": {}}) | {"apiVersion": "argoproj.io/v1alpha1", "kind": "Rollout"}
 OTHER_SCALER = thing("Scaler", "web", "example.com/v1", spec={"scaleTargetRef": {"name": "web"}})
 
 EXAMPLES: dict[FactKind, tuple[str, Objects, Answer]] = {

@@ -32,7 +32,7 @@ def converging(ran):
 @pytest.mark.parametrize("question", QUESTIONS)
 def test_operators_and_rollouts_have_pods(question):
     """Both are workloads of the model."""
-    rollout = workload(kind="Rollout", replicas=1) | {"apiVersion": "argoproj.io/v1alpha1"}
+    rollout = workload(kind="Rollout", replicas=1, strategy={"canary": {}}) | {"apiVersion": "argoproj.io/v1alpha1"}
 
     assert {*converging(run_on(f"check {question}", rollout, postgres(1)))} == {"Rollout/web", "StatefulSet/db"}
 

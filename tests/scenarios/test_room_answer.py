@@ -18,7 +18,7 @@ WEB = asking("web", 1)
 DB = asking("db", "100m", kind="StatefulSet", serviceName="db")
 PAIR = [asking("web"), asking("mail")]
 YES = "You can lose any one of 2 workers"
-ROLLOUT = asking("web", 1, kind="Rollout") | {"apiVersion": "argoproj.io/v1alpha1"}
+ROLLOUT = asking("web", 1, kind="Rollout", strategy={"canary": {}}) | {"apiVersion": "argoproj.io/v1alpha1"}
 
 CASES = {
     "proved": ([WEB], [], "yes", 0, YES),
