@@ -11,30 +11,17 @@ MAX_LISTED = 4
 """How many changes are listed."""
 
 _AMOUNT = re.compile(r"\d[\d.]*(%|m|s|[KMGT]i?)?")
-_FREE_TEXT = re.compile(r"(?:^|\.)(?:annotations|args|binaryData|command|data|env|httpHeaders|stringData)\b")
-"""The fields in which a number may be a password."""
 HASH_DIGITS = 3
-"""Enough to notice almost every change, and too few to confirm a guessed password."""
+"""Enough to notice almost every change."""
 
 Recorded = Mapping[str, Mapping[str, object]]
-"""By object, the values of its fields; for text that may be secret, its hash."""
+"""By object, the amounts in its masked fields, and a hash of each other text."""
 
 
 def recorded_fields(applied: Sequence[Any]) -> dict[str, dict[str, object]]:
-    """The fields of the objects in the manifests, for a later comparison, without Secrets and credentials.
-
-    applied: as in `Subject`.
-    """
-    from clusterproof.models.kubernetes.api.refs import Ref
-
-    unknown = {str(Ref.to(each)) for manifests in applied for each in (*manifests.others, *manifests.custom_resources)}
+    """The fields of the objects in the manifests, for a later comparison. applied: as in `Subject`."""
     return {
-        name: {
-            path: _hash(value)[: len("#") + HASH_DIGITS]
-            if name.split()[0] in unknown or not _is_amount(path, value)
-            else value
-            for path, value in fields.items()
-        }
+        name: {path: e if _is_amount(e) else _hash(e)[: len("#") + HASH_DIGITS] for path, e in fields.items()}
         for name, fields in _masked_fields(applied).items()
     }
 
@@ -90,13 +77,13 @@ def _changes(then: Recorded, now: Recorded, unmasked: Recorded) -> Iterator[str]
                 before, after = then[name].get(path), now[name].get(path)
                 hashes = map(_hash, (after, unmasked[name].get(path)))
                 if before != after and not (_is_hash(before) and any(each.startswith(str(before)) for each in hashes)):
-                    yield f"{name}: {path} {_describe(path, before, after)}"
+                    yield f"{name}: {path} {_describe(before, after)}"
 
 
-def _describe(path: str, before: object, after: object) -> str:
+def _describe(before: object, after: object) -> str:
     if before is None or after is None:
         return "is new" if before is None else "is gone"
-    if _is_hash(before) or not _is_amount(path, after):
+    if _is_hash(before) or not _is_amount(after):
         return "has changed"
     return f"was {before}, is now {after}"
 
@@ -113,9 +100,8 @@ def _leaves(path: str, value: object) -> Iterator[tuple[str, object]]:
         yield path, value
 
 
-def _is_amount(path: str, value: object) -> bool:
-    """Whether a value may stand in a trace as it is. Traces are shared, and manifests may contain passwords."""
-    return not _FREE_TEXT.search(path) and (not isinstance(value, str) or bool(_AMOUNT.fullmatch(value)))
+def _is_amount(value: object) -> bool:
+    return not isinstance(value, str) or bool(_AMOUNT.fullmatch(value))
 
 
 def _hash(value: object) -> str:
