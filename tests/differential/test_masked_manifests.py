@@ -8,13 +8,13 @@ import pytest
 from support.harness.commands import run_on
 from support.harness.effort import all_if_full
 from support.harness.shared_folders import CHARTS
+from support.kubernetes.builder import as_text, env, thing, workload
 
 from clusterproof.checker.k8s.cluster.facts.dependencies.discovery import find_dependencies
 from clusterproof.checker.k8s.cluster.facts.dependencies.peers import guessed_waits
 from clusterproof.checker.k8s.cluster.facts.finding import facts_in
 from clusterproof.checker.k8s.cluster.inputs import read_files
 from clusterproof.checker.k8s.mistakes.of_manifests import mistakes_in
-from clusterproof.checker.repository.isolation.masked_texts import masked_texts
 from clusterproof.checker.request.request import Request
 from clusterproof.models.kubernetes.manifests.dumps import parse_manifests
 from clusterproof.models.kubernetes.manifests.lists import flatten
@@ -38,7 +38,9 @@ def versions_of(file: Path) -> tuple[str, str]:
     text = (gzip.decompress(content) if file.suffix == ".gz" else content).decode()
     objects = (value_of(one) for each in parse_manifests(text, "") for one in flatten(each, ""))
     plain = "".join(f"---\n{json.dumps(each, ensure_ascii=False)}\n" for each in objects)
-    return plain, masked_texts({"": text}, [])[""]
+    request = Request(manifests=("app.yaml",), texts={"app.yaml": text})
+    read_files(request)
+    return plain, request.to_json()["texts"]["app.yaml"]
 
 
 def conclusions_from(text: str) -> list[str]:
@@ -64,6 +66,14 @@ def test_a_mask_changes_no_guess(name: str) -> None:
     plain, masked = versions_of(INPUTS[name])
 
     assert conclusions_from(masked) == conclusions_from(plain)
+
+
+def test_the_service_of_an_operator_keeps_its_name() -> None:
+    """No manifest has that name."""
+    database = thing("Cluster", "db", "postgresql.cnpg.io/v1", spec={"instances": 3})
+    Path("db.yaml").write_text(as_text(workload(container=env(DB_HOST="db-rw")), database))
+
+    assert '"value": "db-rw"' in versions_of(Path("db.yaml"))[1]
 
 
 @pytest.mark.parametrize("command", ["drill", "prove --bound=states=50000"])
