@@ -86,6 +86,52 @@ def text_of(page: Page, selector: str = "body") -> str:
     return " ".join(page.locator(selector).inner_text().split())
 
 
+_FENCE = """() => {
+  const root = document.querySelector("dialog[open]") ?? document.body;
+  const isFolded = (each) => each.matches("details:not([open]) > :not(summary), details:not([open]) > :not(summary) *");
+  const all = [...root.querySelectorAll("a[href], button, input, select, textarea, summary, [tabindex]")]
+    .filter((each) => each.tabIndex >= 0 && !each.disabled && each.checkVisibility() && !isFolded(each));
+  const [first, last] = [0, 1].map(() => document.createElement("button"));
+  root.prepend(first);
+  root.append(last);
+  first.focus();
+  return { first, last, missed: new Set(all), controls: all.length };
+}"""
+"""Puts a button before and after all controls, because browsers differ in where the focus goes outside a page."""
+
+_ARRIVE = """({ last, missed }) => {
+  const now = document.activeElement;
+  for (const each of missed) if (each === now || (each.type === "radio" && each.name === now.name)) missed.delete(each);
+  const isField = now.matches("textarea, input:not([type]), input:is([type=text], [type=search], [type=number])");
+  return { isOut: now === last, text: isField ? now.value : null, html: now.outerHTML.slice(0, 120) };
+}"""
+
+
+def press_keys(page: Page) -> int:
+    """Tab through all controls and out again, type into each field, and return the number of fields.
+
+    Fails if a control is not reached, keeps the focus or takes no text. An open dialog stands for the page. The fields
+    keep their values.
+    """
+    fence, fields = page.evaluate_handle(_FENCE), 0
+    for _ in range(2 * fence.evaluate("(fence) => fence.controls") + 10):  # a browser also stops at what scrolls
+        page.keyboard.press("Tab")
+        focused = fence.evaluate(_ARRIVE)
+        if focused["isOut"]:
+            break
+        if focused["text"] is not None:
+            page.keyboard.press("End")
+            page.keyboard.press("1")
+            assert fence.evaluate(_ARRIVE)["text"] == f"{focused['text']}1", f"{focused['html']} takes no text"
+            page.keyboard.press("Backspace")
+            fields += 1
+    assert focused["isOut"], f"the focus does not leave {focused['html']}"
+    missed = fence.evaluate("({ missed }) => [...missed].map((each) => each.outerHTML.slice(0, 120))")
+    assert not missed, f"Tab does not reach {missed}"
+    fence.evaluate("({ first, last }) => [first, last].forEach((each) => each.remove())")
+    return fields
+
+
 @contextmanager
 def served_explorer(*arguments: str, folder: Path) -> Iterator[str]:
     """Run `clusterproof explorer` in a folder, on a free port of 127.0.0.1, and return the address that it prints."""
