@@ -19,7 +19,8 @@ const listeners = new WeakMap();
 
 function filled(made, attributes, children) {
   for (const [key, value] of Object.entries(attributes || {})) {
-    if (key.startsWith("on")) listeners.set(made, { ...listeners.get(made), [key]: value });
+    // A listener that returns false would cancel its event, so its value is dropped. It may call preventDefault.
+    if (key.startsWith("on")) listeners.set(made, { ...listeners.get(made), [key]: (event) => { value(event); } });
     else if (value !== false && value !== null && value !== undefined) made.setAttribute(key, value === true ? "" : value);
   }
   made.append(...children.flat(Infinity).filter((child) => child || child === 0));
