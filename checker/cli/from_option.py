@@ -37,8 +37,8 @@ Requested = Callable[[argparse.Namespace], Request]
 
 def planned_comparison(
     options: argparse.Namespace, requested: Requested, needs_plan: Callable[[Request], bool]
-) -> tuple[Request, ReviewPlan | None]:
-    """The request for the new version, and the plans if they are needed. Raises UsageError."""
+) -> tuple[Request, Request, ReviewPlan | None]:
+    """The request for the new version as typed and as expanded, and the plans if needed. Raises UsageError."""
     memo = Memo()
 
     def sharing(own: argparse.Namespace) -> Request:
@@ -49,13 +49,13 @@ def planned_comparison(
         request = expanded(new)
         check_destinations(options, request)
         if not needs_plan(request):
-            return request, None
+            return new, request, None
         base = Versions(name=options.earlier, new=new, old=None, directory=Path.cwd())
         with with_old_version(base, options, request, sharing) as versions:
             limit = limit_of_review(options, versions) or ("--run-commands" if options.run_commands else "")
             plan = planned_review(versions, request, limit=limit, is_strict=options.strict)
             plan.refuse_if_empty()
-            return request, plan
+            return new, request, plan
 
 
 def limit_of_review(options: argparse.Namespace, versions: Versions) -> str:

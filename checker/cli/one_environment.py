@@ -3,7 +3,6 @@
 from __future__ import annotations
 
 import argparse
-import shlex
 from collections.abc import Sequence
 from contextlib import closing
 from pathlib import Path
@@ -82,10 +81,8 @@ class Prover:
             result, expected = _searched(prepared, check, options, address, progress)
         subject = prepared.subject
         fail_on: FailOn = "refuted" if subject.request.allow_undetermined else "undetermined"
-        more = [] if options.part is None else ["--part", str(part_of(options))]
-        more += (word for name in prepared.rows for word in ("--workload", name))
-        more += ["--from", shlex.quote(options.earlier)] if prepared.earlier else []
-        return check_report(result, subject, options, fail_on, expected, resolve, more=more, breakage=prepared.breakage)
+        rows, breakage = prepared.rows, prepared.breakage
+        return check_report(result, subject, options, fail_on, expected, resolve, rows=rows, breakage=breakage)
 
     def _prepared(self, turn: Turn, request: Request, progress: ProgressLine) -> _Prepared:
         options, comparison = turn.options, self.comparison

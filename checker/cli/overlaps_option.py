@@ -21,7 +21,7 @@ from clusterproof.checker.reports.files.evidence_files import Evidence
 from clusterproof.checker.reports.report_files import Report
 from clusterproof.checker.reports.terminal.layout import Terminal
 from clusterproof.checker.reports.terminal.progress import ProgressLine
-from clusterproof.checker.request.command_lines import command_of
+from clusterproof.checker.request.command_lines import repeating_command
 from clusterproof.checker.request.omissions import unread_count
 from clusterproof.checker.request.request import Request
 from clusterproof.checker.running.one_search import OneSearch
@@ -51,7 +51,7 @@ def searched_overlaps(
         ),
         evidence=write_traces(result, Path(options.out), others) if options.out else Evidence(),
         terminal=Terminal.of(sys.stdout),
-        command=command_of(asked, "explore", "--overlaps"),
+        command=repeating_command(asked, "explore"),
         verbose=options.verbose,
         has_page=bool(options.html),
         is_strict=options.strict,

@@ -24,6 +24,7 @@ from clusterproof.checker.reports.report_files import Report
 from clusterproof.checker.reports.repository import in_repository
 from clusterproof.checker.reports.terminal.layout import Terminal
 from clusterproof.checker.request.check_file_keys import OWN_FILES
+from clusterproof.checker.request.command_lines import command_of
 from clusterproof.checker.request.request import Request
 from clusterproof.wording import counted, listed
 
@@ -95,8 +96,9 @@ def _gap(files: Sequence[str], command: str) -> Gap:
 
 def skipped_report(options: argparse.Namespace) -> Report:
     """The report that only names the skipped specifications. Raises UsageError."""
-    check_destinations(options, Request(manifests=tuple(options.filename)))
+    asked = Request(manifests=tuple(options.filename))
+    check_destinations(options, asked)
     report = report_without_search(listed(options.filename), Breakage(gaps=options.skipped), Terminal.of(sys.stdout))
-    title = f"clusterproof {options.command}"
-    page = partial(Document, title=title, command=title, headline=report.headline, grade="waiting", table=Table.of(()))
+    title, line = f"clusterproof {options.command}", command_of(asked, options.command)
+    page = partial(Document, title=title, command=line, headline=report.headline, grade="waiting", table=Table.of(()))
     return attrs.evolve(report, command="explore" if options.command == "explore" else report.command, document=page)

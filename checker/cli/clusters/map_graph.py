@@ -18,7 +18,7 @@ from clusterproof.checker.render.maps.dot import map_graph
 from clusterproof.checker.reports.terminal.progress import ProgressLine
 from clusterproof.checker.request.command_lines import command_of
 from clusterproof.checker.request.errors import UsageError
-from clusterproof.checker.request.request import DrillChoice, Request
+from clusterproof.checker.request.request import DrillChoice
 from clusterproof.checker.search.processes.tasks import cores
 
 ONLY_FOR_STATES = ("fault", "property", "timing", "start", "bound")
@@ -30,12 +30,12 @@ def drilled_map(options: argparse.Namespace) -> tuple[graphviz.Digraph, str]:
         if getattr(options, name):
             raise UsageError(f"--{name} does not change the map; leave it out, or choose an event with --event")
     options.target = options.what
-    request = expanded(attrs.evolve(request_of(options), drill=DrillChoice(events=tuple(options.event))))
+    asked = attrs.evolve(request_of(options), drill=DrillChoice(events=tuple(options.event)))
+    request = expanded(asked)
     with closing(ProgressLine()) as progress:
         with progress.stages():
             plan = planned_drill(request)
         result = plan.run(Runner(cores=cores(), progress=progress.tasks), has_fixes=False)
     gaps = [gap.text for gap in gaps_of(result)]
     note = f"incomplete: {gaps[0]}{f' (and {len(gaps) - 1} more)' * (len(gaps) > 1)}" if gaps else ""
-    title = command_of(result.request or Request(target=""), "drill")
-    return map_graph(service_map(result), title, note), note
+    return map_graph(service_map(result), command_of(asked, "drill"), note), note

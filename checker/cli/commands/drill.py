@@ -52,7 +52,8 @@ from clusterproof.checker.reports.terminal.layout import Terminal
 from clusterproof.checker.reports.terminal.output import NOT_WRITTEN, is_written
 from clusterproof.checker.reports.terminal.progress import ProgressLine
 from clusterproof.checker.reports.terminal.workflow_log import is_github
-from clusterproof.checker.request.environments import Covered, environment_of, environments_of
+from clusterproof.checker.request.command_lines import repeating_command
+from clusterproof.checker.request.environments import Covered, environment_of, environments_of, in_environment
 from clusterproof.checker.request.errors import UsageError
 from clusterproof.checker.request.merging import parse_settings
 from clusterproof.checker.request.omissions import unit_rows
@@ -87,9 +88,9 @@ def _run(options: argparse.Namespace) -> int:
         return _one_version(options)
     with closing(ProgressLine()) as progress:
         with progress.stages():
-            request, planned = planned_comparison(options, _request, partial(_needs_plan, options))
+            asked, request, planned = planned_comparison(options, _request, partial(_needs_plan, options))
         if planned is not None:
-            return _compare(request, planned, options, progress)
+            return _compare(Turn(options=options, asked=asked, expanded=request), planned, progress)
     return _without_plan(request, options)
 
 
@@ -147,7 +148,7 @@ def _report_of_environment(drilled: list[_Drilled], turn: Turn) -> Report:
     drilled.append((plan, result, options.out))
     left_out = () if turn.environment else environments_of(request)[1:]
     summary = None if baseline is None else baseline_summary(result, baseline, options.baseline, left_out)
-    report = _report(result, summary, options, explained, plan.facts.manifests.status.inventory.context)
+    report = _report(result, summary, turn, explained, plan.facts.manifests.status.inventory.context)
     return _as_one_of_several(report, name) if turn.environment else report
 
 
@@ -169,19 +170,26 @@ def _joined(found: Environments, options: argparse.Namespace) -> Report:
 
 
 @deferred_interrupts()
-def _compare(request: Request, planned: ReviewPlan, options: argparse.Namespace, progress: ProgressLine) -> int:
+def _compare(whole: Turn, planned: ReviewPlan, progress: ProgressLine) -> int:
     """Answer --from, and return the exit code. --explain and --write-fixes are about the default environment."""
+    options, asked = whole.options, whole.asked
     explained = _explained_rows(planned.first.new, options)
     is_asked = bool(options.verbose or explained or options.write_fixes or options.html)
     with _runner(options, progress) as runner:
-        review = planned.run(runner, has_scenes=bool(options.html), needs_fixes=is_asked, is_whole=bool(explained))
-    reports = {
-        name: _report(each.result, None, options, explained if each is review.first else ())
-        for name, each in review.results.items()
-    }
+        review = planned.run(runner, has_scenes=_has_scenes(options), needs_fixes=is_asked, is_whole=bool(explained))
+    reports = {}
+    for name, each in review.results.items():
+        turn = attrs.evolve(whole, asked=in_environment(asked, name) if review.has_choice else asked)
+        reports[name] = _report(each.result, None, turn, explained if each is review.first else ())
     report = review_report(review, reports, Terminal.of(sys.stdout), verbose=options.verbose)
-    code = deliver(attrs.evolve(report, inputs=inputs_of(request)), options)
+    line = repeating_command(asked, "drill")
+    code = deliver(attrs.evolve(report, inputs=inputs_of(whole.expanded), command_line=line), options)
     return _write_fixes(review.first.ordinary, options, code)
+
+
+def _has_scenes(options: argparse.Namespace) -> bool:
+    """A page shows the steps of each cell, and so does --explain with -v."""
+    return bool(options.html or (options.explain and options.verbose))
 
 
 def _explained_rows(plan: DrillPlan, options: argparse.Namespace) -> list[str]:
@@ -208,14 +216,10 @@ def _drain(options: argparse.Namespace) -> int:
 
 
 def _report(
-    result: DrillResult,
-    summary: Summary | None,
-    options: argparse.Namespace,
-    explained: Sequence[str],
-    context: str = "",
+    result: DrillResult, summary: Summary | None, turn: Turn, explained: Sequence[str], context: str = ""
 ) -> Report:
     """The report. Differences stand alone, unless the user asks for more. context: that of kubectl."""
-    terminal = Terminal.of(sys.stdout)
+    options, terminal = turn.options, Terminal.of(sys.stdout)
     parts = [summary.text(terminal, is_whole=options.verbose)] if summary else []
     if result.drain is not None and not (summary or explained):
         remarks = () if options.verbose else node_remarks(result, result.drain)
@@ -233,7 +237,7 @@ def _report(
         summary=summary,
         data=lambda: json_report(result) | ({"drain": drain_json(result.drain, context)} if result.drain else {}),
         diagram=lambda: map_markdown(service_map(result)),
-        document=partial(_document, result),
+        document=partial(_document, result, turn.asked),
         comment=partial(summary_of, result),
         warnings=[*map(note_answer, result.notes)],
         gaps=[*gaps_of(result)],
@@ -250,10 +254,10 @@ def _as_one_of_several(report: Report, environment: str) -> Report:
     )
 
 
-def _document(result: DrillResult) -> Document:
+def _document(result: DrillResult, asked: Request) -> Document:
     from clusterproof.checker.k8s.drill.report.html_report import drill_document  # only --html needs it
 
-    return drill_document(result)
+    return drill_document(result, asked)
 
 
 def _save_traces(plan: DrillPlan, result: DrillResult, directory: Path) -> None:
@@ -276,11 +280,10 @@ def _drilled(
         return explained_workloads(result, explained) if explained else Screen(result).needs_fixes()
 
     with _runner(options, progress) as runner:
-        has_scenes = options.html is not None
         has_fixes = not (options.node or options.zone) or bool(options.write_fixes)
         is_brief = not (is_whole or explained or options.out)
         return plan.run(
-            runner, has_scenes=has_scenes, has_fixes=has_fixes, is_brief=is_brief, before_fixes=before_fixes
+            runner, has_scenes=_has_scenes(options), has_fixes=has_fixes, is_brief=is_brief, before_fixes=before_fixes
         )
 
 

@@ -6,6 +6,7 @@ import argparse
 import gc
 import json
 import math
+import shlex
 import sys
 from collections.abc import Iterator, Sequence
 from pathlib import Path
@@ -20,6 +21,7 @@ from clusterproof.checker.render.escape import printable
 from clusterproof.checker.reports.files.explained_prefix import write_explained_prefix
 from clusterproof.checker.reports.terminal.layout import Terminal
 from clusterproof.checker.reports.terminal.output import NOT_WRITTEN, not_written
+from clusterproof.checker.request.command_lines import further_options, repeating_command
 from clusterproof.checker.request.errors import UsageError
 from clusterproof.checker.request.merging import parse_settings
 from clusterproof.checker.request.python_targets import load_object
@@ -27,6 +29,7 @@ from clusterproof.checker.request.request import Request, parse_bounds
 from clusterproof.checker.request.subject import Subject
 
 COLUMN = 14
+_BOUNDS = ("states", "steps")
 _COLOURED_AS = {"EXPLAINED": "PROVED", "UNEXPLAINED": "REFUTED"}
 
 
@@ -62,7 +65,7 @@ def run(options: argparse.Namespace) -> int:
 
 
 def _limits(words: Sequence[str]) -> Limits:
-    return Limits(**{name: bound or math.inf for name, bound in parse_bounds(words, ("states", "steps")).items()})
+    return Limits(**{name: bound or math.inf for name, bound in parse_bounds(words, _BOUNDS).items()})
 
 
 def _parser(name: str | None) -> Parse | None:
@@ -82,4 +85,7 @@ def _written(options: argparse.Namespace, subject: Subject, result: LogResult) -
         write_atomically(Path(options.json), json.dumps(to_json(result), indent=1) + "\n")
         yield "wrote", options.json
     if options.out and result.failures:
-        yield from write_explained_prefix(result, subject, Path(options.out))
+        bounds, settings = parse_bounds(options.bound, _BOUNDS), parse_settings(options.set)
+        asked = Request(target=options.target, settings=settings, bounds=bounds, options=further_options(vars(options)))
+        line = repeating_command(asked, "validate", shlex.quote(options.log))
+        yield from write_explained_prefix(result, subject, Path(options.out), line)

@@ -23,7 +23,7 @@ from clusterproof.wording import counted
 STEM = "explained-beginning"
 
 
-def write_explained_prefix(result: LogResult, subject: Subject, directory: Path) -> Iterator[Row]:
+def write_explained_prefix(result: LogResult, subject: Subject, directory: Path, command: str) -> Iterator[Row]:
     """Write the files for the worst part of a log, and yield the rows that name them. Raises OSError."""
     part, found = result.failures[0]
     if found.end is None:
@@ -39,7 +39,7 @@ def write_explained_prefix(result: LogResult, subject: Subject, directory: Path)
     grade: Grade = "bad" if found.answer.exit_code == 1 else "waiting"
     document = Document(
         title=f"clusterproof validate: {result.log}",
-        command=f"clusterproof validate {subject.title} {result.log}",
+        command=command,
         headline=f"{answer} {where}",
         grade=grade,
         table=Table(

@@ -23,7 +23,6 @@ def joined_document(first: Report, reports: Mapping[str, Report]) -> Document:
     cards = [(name, card) for name, each in pages.items() for card in each.cards]
     return evolve(
         worst,
-        command="; ".join(filter(None, (each.command for each in pages.values()))),
         title=title or f"clusterproof {first.command}",
         grade="waiting" if worst.grade == "good" and "waiting" in grades else worst.grade,
         table=Table.of(rows, (line for each in pages.values() for line in each.table.legend)),

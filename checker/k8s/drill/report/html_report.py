@@ -1,6 +1,9 @@
 """The result of a drill as a page: the map, the fixes, the table, and pictures of every outage."""
 
+import shlex
 from collections.abc import Iterator, Mapping, Sequence
+
+import attrs
 
 from clusterproof.checker.k8s.drill.model.outcome import Grade, ServiceResult
 from clusterproof.checker.k8s.drill.report.coverage import coverage_lines, coverage_notes, read_text
@@ -15,7 +18,7 @@ from clusterproof.checker.k8s.drill.report.service_map import service_map
 from clusterproof.checker.k8s.drill.report.story import line_text
 from clusterproof.checker.k8s.drill.report.words import outage_text, short_names
 from clusterproof.checker.k8s.drill.result import DrillResult
-from clusterproof.checker.k8s.events.catalogue import Event
+from clusterproof.checker.k8s.events.catalogue import CHANGE, Event
 from clusterproof.checker.render.html.document import Card, Cell, Document, Frame, Snippet, Story, Table
 from clusterproof.checker.render.html.document import Grade as Colour
 from clusterproof.checker.render.maps.service_map import Box, Level, ServiceMap
@@ -24,7 +27,7 @@ from clusterproof.checker.reports.conclusion.answers import findings
 from clusterproof.checker.reports.diagnostics import diagnostic
 from clusterproof.checker.reports.diagnostics.change_diffs import diff_lines, snippet_of
 from clusterproof.checker.reports.files.cluster_run import picture_state
-from clusterproof.checker.request.command_lines import command_of
+from clusterproof.checker.request.command_lines import repeating_command
 from clusterproof.checker.request.request import Request
 from clusterproof.wording import capitalized, paragraph, some_of
 
@@ -41,9 +44,8 @@ Stories = Mapping[tuple[str, str], Story]
 """By Service and event."""
 
 
-def drill_document(result: DrillResult) -> Document:
-    """The page of a drill that ran with scenes."""
-    asked = result.request or Request(target="")
+def drill_document(result: DrillResult, asked: Request | None = None) -> Document:
+    """The page of a drill that ran with scenes. asked: the request as it was typed; None in a test."""
     drawn = service_map(result)
     names = short_names(result.by_name)
     entries, describer = entries_of(result), Describer(result)
@@ -60,7 +62,7 @@ def drill_document(result: DrillResult) -> Document:
     )
     return Document(
         title="clusterproof drill",
-        command=command_of(asked, "drill"),
+        command=repeating_command(asked, "drill") if asked else "",
         headline=headline,
         subtitle=paragraph(below),
         grade=result.conclusion.grade,
@@ -85,7 +87,7 @@ def _outages(result: DrillResult, entries: Sequence[Entry]) -> Iterator[str]:
             yield f"There are also findings for {some_of(others)}."
 
 
-def _story(result: DrillResult, name: str, row: ServiceResult, event: Event, asked: Request) -> Story:
+def _story(result: DrillResult, name: str, row: ServiceResult, event: Event, asked: Request | None) -> Story:
     outcome = row.outcomes[event.name]
     key = (event.name, row.name, bool(outcome.facts[0].stuck))
     answer = next((each for each in result.answers if each.key == key), None)
@@ -98,9 +100,16 @@ def _story(result: DrillResult, name: str, row: ServiceResult, event: Event, ask
         title=outage_text(name, event, outcome.facts[0]),
         frames=frames,
         facts=tuple((heading, (text,)) for heading, text in facts if text),
-        replay=command_of(asked, "drill", "--event", event.label, "-v"),
+        replay=_command_for_steps(asked, row, event) if asked else "",
         shown=len(frames) - 1 if outcome.grade is Grade.UNFINISHED else frames.index(max(frames, key=_badness)),
     )
+
+
+def _command_for_steps(asked: Request, row: ServiceResult, event: Event) -> str:
+    """The command that prints the steps of a cell. No option selects the change of --from."""
+    if asked.drill and event is not CHANGE:
+        asked = attrs.evolve(asked, drill=attrs.evolve(asked.drill, events=(event.name,), has_all_events=False))
+    return repeating_command(asked, "drill", "--explain", shlex.quote(row.name), "-v")
 
 
 def _badness(frame: Frame) -> int:

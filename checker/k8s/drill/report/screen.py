@@ -5,6 +5,7 @@ from functools import cached_property
 
 import attrs
 
+from clusterproof.checker.k8s.drill.model.outcome import ServiceResult
 from clusterproof.checker.k8s.drill.report.coverage import (
     assumed_sources,
     coverage_lines,
@@ -20,10 +21,12 @@ from clusterproof.checker.k8s.drill.report.needs import dependency_lines
 from clusterproof.checker.k8s.drill.report.note_diagnostics import LEVELS
 from clusterproof.checker.k8s.drill.report.notes import joined, says, sentences, with_namespaces
 from clusterproof.checker.k8s.drill.report.overview import Entry, entries_of, full_diagnostics, notes_on, outcome_text
+from clusterproof.checker.k8s.drill.report.story import line_text
 from clusterproof.checker.k8s.drill.report.table import table_of
-from clusterproof.checker.k8s.drill.report.words import short_names
+from clusterproof.checker.k8s.drill.report.words import outage_text, short_names
 from clusterproof.checker.k8s.drill.result import DrillResult
 from clusterproof.checker.k8s.drill.rules.table import RULES
+from clusterproof.checker.k8s.events.catalogue import Event
 from clusterproof.checker.k8s.mistakes.notes import Severity
 from clusterproof.checker.reports.conclusion.acceptance import accepted_lines
 from clusterproof.checker.reports.diagnostics.diagnostic import (
@@ -37,7 +40,7 @@ from clusterproof.checker.reports.terminal.layout import PLAIN_WIDTH, Terminal, 
 from clusterproof.checker.reports.terminal.passages import ASSUMED, NOT_CHECKED
 from clusterproof.checker.request.omissions import choices, fixtures
 from clusterproof.groups import grouped
-from clusterproof.wording import limited, listed
+from clusterproof.wording import duration, limited, listed
 
 MAX_LINES = 40
 MAX_BLOCKS = 3
@@ -207,6 +210,7 @@ def full_text(result: DrillResult, terminal: Terminal, about: Collection[str] = 
     sections = [
         lines([read_text(result)]),
         *(part for each in diagnostics for part in (block_lines(each, terminal), lines_of_others(each, terminal))),
+        *(lines(_steps(row, event, names[row.name])) for row in (rows if about else ()) for event in result.events),
         table.lines,
         lines([*below, *dependency_lines(result, names, about)]),
         lines(assumed),
@@ -215,6 +219,14 @@ def full_text(result: DrillResult, terminal: Terminal, about: Collection[str] = 
         coverage = [*coverage_lines(result.coverage), *coverage_notes(result.coverage, verbose=True)]
         sections.append(lines([*coverage, *_accepted(result), outcome_text(result, entries)]))
     return _joined(sections)
+
+
+def _steps(row: ServiceResult, event: Event, name: str) -> Iterator[str]:
+    """The steps of a cell as its page has them, if the drill ran with scenes."""
+    outcome = row.outcomes[event.name]
+    if outcome.scenes:
+        yield f"{outage_text(name, event, outcome.facts[0])}:"
+        yield from (f"{duration(each.seconds):>7}  {line_text(each)}" for each in outcome.scenes[1:])
 
 
 def _accepted(result: DrillResult) -> list[str]:
