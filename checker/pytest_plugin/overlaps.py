@@ -27,7 +27,7 @@ from clusterproof.checker.request.request import Request
 def overlap_items(parent: pytest.File, request: Request, directory: Path | None) -> Iterator[pytest.Item]:
     """The items, which share one search. directory: for traces and pictures. Raises UsageError and ManifestError."""
     plan = planned_overlaps(request)
-    search = cache(lambda: report_for_tests(plan, directory))
+    search = cache(lambda: report_for_tests(plan, lambda: directory))
     if request.drill is None and not request.properties:  # these have the same items
         yield from gap_items(parent, gaps_of(plan))
     if request.drill is None and not (request.properties or request.events):

@@ -33,9 +33,11 @@ from clusterproof.checker.request.errors import UsageError
 from clusterproof.checker.request.request import ALL_EVENTS
 from clusterproof.checker.search.replay.replay import ReplayError
 from clusterproof.checker.testing.building import InOneLine, request_from
+from clusterproof.checker.testing.current_test import current_test
 from clusterproof.checker.testing.environments import blocks_for
-from clusterproof.checker.testing.failures import WIDTH, PropertyFailed, folder_of_test, row
-from clusterproof.checker.testing.option_names import PAGE, with_python_arguments
+from clusterproof.checker.testing.failures import WIDTH, PropertyFailed, row
+from clusterproof.checker.testing.option_names import with_python_arguments
+from clusterproof.checker.testing.own_files import DRILL_PAGE, folder_of_test, remove_old_pages, signature
 from clusterproof.checker.testing.reminders import SpecWarning, covered_in_test, remind
 from clusterproof.data_classes import frozen
 from clusterproof.event_names import shown_event
@@ -107,6 +109,7 @@ def drill(
     __tracebackhide__ = True
     if isinstance(manifests, System):
         raise UsageError('a drill takes no system; pass the manifests, as in drill("k8s/", events=["rollout"])')
+    remove_old_pages(out)
     keys = {
         "manifests": one_or_several(manifests),
         "environment": environment,
@@ -180,9 +183,8 @@ def _saved(plan: DrillPlan, result: DrillResult, folder: Path) -> Iterator[str]:
     rows = with_scenes(Player(plan.cluster), result.by_name, Runner())
     document = drill_document(attrs.evolve(result, drilled=[*rows.values()]))
     try:
-        folder.mkdir(parents=True, exist_ok=True)
-        write_atomically(folder / PAGE, page(document))
-        yield row("pictures", from_here(folder / PAGE))
+        write_atomically(folder / DRILL_PAGE, page(attrs.evolve(document, command=current_test().name)) + signature())
+        yield row("pictures", from_here(folder / DRILL_PAGE))
         refuse_large(plan.cluster)
         yield from (row("trace", line) for line in write_traces(plan, result, Path(from_here(folder))))
     except OSError as error:

@@ -4,8 +4,7 @@ from __future__ import annotations
 
 import re
 
-PAGE = "drill.html"
-"""The saved page, which has what `-v` prints."""
+from clusterproof.checker.testing.own_files import DRILL_PAGE
 
 _ARGUMENTS = (
     (r"--set\s+([\w./-]+)=(\w+|\.\.\.)", r'settings={"\1": "\2"}'),
@@ -16,8 +15,8 @@ _ARGUMENTS = (
     (r"--nodes(?![\w=-])", "nodes=..."),
     (r"--environment\s+NAME", "environment=..."),
     (r"--twice\s+([\w./-]+)", r'the annotation clusterproof/may-run-twice: "true" on \1'),
-    (r"(\bin\s+|\()-v\b", rf"\1{PAGE}"),
-    (r"with\s+--explain\s+NAME", f"in {PAGE}"),
+    (r"(\bin\s+|\()-v\b", rf"\1{DRILL_PAGE}"),
+    (r"with\s+--explain\s+NAME", f"in {DRILL_PAGE}"),
     (r"\s+\(--now\)", ""),
 )
 _DIFF_LINE = re.compile(r"(^ *\d+ [-+ ] .*$|^ {6}\+ .*$)", re.MULTILINE)

@@ -5,6 +5,8 @@ from __future__ import annotations
 import sys
 from collections.abc import Iterable
 from contextlib import chdir
+from functools import partial
+from pathlib import Path
 from types import CodeType, EllipsisType
 from typing import TYPE_CHECKING, Any
 
@@ -21,7 +23,8 @@ from clusterproof.checker.search.shared.time_left import SECONDS_AFTER_FAILURE
 from clusterproof.checker.testing.building import source_of, system_of
 from clusterproof.checker.testing.current_test import current_test
 from clusterproof.checker.testing.environments import sources_in
-from clusterproof.checker.testing.failures import PropertyFailed, folder_of_test, passed, row
+from clusterproof.checker.testing.failures import PropertyFailed, passed, row
+from clusterproof.checker.testing.own_files import folder_of_test, remove_old_pages
 from clusterproof.system import Bounds, System
 
 if TYPE_CHECKING:
@@ -59,7 +62,8 @@ def check(
         reductions: False searches every state in every order.
         sliced, symmetry, orders: control single reductions; see `check_system`.
         out: the folder for the traces and pictures of a failure; default: that of --clusterproof-out, or one in
-            pytest's cache, or a temporary one. With this argument, it also gets counterexamples.html.
+            pytest's cache, or a temporary one. With this argument, it also gets counterexamples.html, which the
+            next run of the test removes. If several tests name one folder, the further ones get folders inside it.
 
     Raises:
         PropertyFailed: with all counterexamples, and also if nothing was checked.
@@ -67,6 +71,7 @@ def check(
     """
     __tracebackhide__ = True
     _require_system(system)
+    remove_old_pages(out)
     properties = _names(properties)
     if source := source_of(system):
         from clusterproof.checker.testing.in_tests import check_source  # Hypothesis is slow to load
@@ -132,6 +137,7 @@ def explore(
 
     _require_system(system)
     _require_count(examples)
+    remove_old_pages(out)
     properties, profile = _names(properties), profile or conventions.default_profile()
     seed = conventions.default_seed(profile) if seed is None else seed
     notes = [row("seed", f"{seed}; explore(..., seed={seed}) repeats this search")]
@@ -191,7 +197,7 @@ def explore_overlaps(
         raise UsageError("only a cluster has overlaps; pass the unchanged result of system_from(manifests=[...])")
     if source.own:
         raise UsageError("overlaps are searched without your own components; use explore")
-    directory = folder_of_test(out)
+    directory = partial(folder_of_test, out and Path(out).absolute())
     for block, one in sources_in(source):
         with block, chdir(one.directory):
             report = in_tests.report_for_tests(run.planned_overlaps(one.request), directory, seconds, seed)

@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+from collections.abc import Callable
 from pathlib import Path
 
 from clusterproof.checker import work_clock
@@ -17,12 +18,15 @@ from clusterproof.checker.search.shared.memory import rare_collections
 
 
 @rare_collections()
-def report_for_tests(plan: OverlapPlan, directory: Path | None, seconds: float | None = None, seed: int = 0) -> Report:
+def report_for_tests(
+    plan: OverlapPlan, directory: Callable[[], Path | None], seconds: float | None = None, seed: int = 0
+) -> Report:
     """Search, and write traces and pictures into a folder. Ctrl-C ends the tests, and not only the search."""
     seconds = seconds or plan.facts.request.bounds.get("seconds", Profile().seconds) or float("inf")
     result = plan.run(Effort(deadline=work_clock.now() + seconds, seed=seed, runner=Runner()))
     if result.effort.runner.interrupted:
         raise KeyboardInterrupt
     expected = ExpectedFindings(accepted=plan.facts.accepted, earlier={})
-    evidence = write_traces(result, directory) if directory else Evidence()
+    folder = directory() if result.findings or result.races else None
+    evidence = write_traces(result, folder) if folder else Evidence()
     return overlaps_report(result, Presentation(expected=expected, evidence=evidence))
