@@ -1,4 +1,4 @@
-"""Every kind of page takes real keys, and its commands repeat what it shows."""
+"""Every kind of page takes real keys, shows its point on a phone, and has commands that repeat what it shows."""
 
 from __future__ import annotations
 
@@ -9,8 +9,9 @@ from functools import cache
 from pathlib import Path
 
 import pytest
-from support.harness.browser import PageOpener, press_keys, settled
+from support.harness.browser import PageOpener, press_keys, settled, text_of
 from support.harness.commands import Ran, run_command
+from support.harness.page_layout import is_in_view, misfits
 from support.harness.pages import data_of
 from support.kubernetes.builder import as_text, budget, service, workload
 
@@ -42,6 +43,14 @@ def system(customers: int = 2) -> System[Bank]:
 
     return System(Bank(), components=[customer], properties=[no_debt], deadlock="allowed")
 """
+WORDS_IN_VIEW = """(lanes) => {
+  const { left, right } = lanes.getBoundingClientRect();
+  const labels = lanes.querySelector(".labels").getBoundingClientRect();
+  return [...lanes.querySelectorAll("text")].filter((each) => {
+    const own = each.getBoundingClientRect();
+    return own.left >= (each.closest(".labels") ? left : labels.right) && own.right <= right;
+  }).map((each) => each.textContent);
+}"""
 WEB = (workload(replicas=2), service())
 BLOCKED = as_text(*WEB, budget(minAvailable=2))
 FILES = {
@@ -133,10 +142,78 @@ def test_the_commands_of_a_page_repeat_it(kind: str, page_of: PageWriter, monkey
     assert ran.code == code
     for part in ("command", "headline", "exit_line", "table", "cards", "stories"):
         assert again[part] == shown[part], part
-    for story in shown["stories"][:3]:  # the large map has the same story for each Service
+    for story in shown["stories"][: 1 if kind == "drill" else None]:  # its Services all have the same story
         printed, (_, *steps) = pasted(story["replay"]), story["frames"]
         if shown["map"]:
             assert story["title"] in printed.screen
             assert [each["text"] for each in steps if each["text"] not in printed.screen] == []
         else:
-            assert (printed.code, f"replayed: {counted(len(steps), 'step')} repeated" in printed.screen) == (0, True)
+            assert (printed.code, f": {counted(len(steps), 'step')} repeated" in printed.screen) == (0, True)
+
+
+def test_a_copied_command_prints_the_listed_steps(
+    open_page: PageOpener, page_of: PageWriter, monkeypatch: pytest.MonkeyPatch
+) -> None:
+    """A Service that only fails some requests has steps, too, and each button of the table has a name of its own."""
+    file, _ = page_of("some-errors")
+    monkeypatch.chdir(file.parent)
+    page = open_page(file)
+    names = page.locator("#answers button").evaluate_all("(all) => all.map((each) => each.ariaLabel)")
+    page.get_by_label("web, worker-lost").click()
+    printed = pasted(text_of(settled(page), "dialog .replay pre")).screen
+    _, *steps = (each.removeprefix("Fault") for each in page.locator(".steps .what").all_text_contents())
+
+    assert len(set(names)) == len(names) > 1
+    assert (len(steps) > 1, [each for each in steps if each not in printed]) == (True, [])
+
+
+@pytest.mark.parametrize(
+    ("kind", "words"), [("check", ("step", "FALSE", "balance", "-10")), ("pytest", ("expected", "no way back"))]
+)
+def test_a_phone_shows_the_failing_step_first(
+    kind: str, words: tuple[str, ...], open_page: PageOpener, page_of: PageWriter
+) -> None:
+    """A picture is scrolled to what goes wrong, beside the labels of its rows, on a card and in the window of steps."""
+    page = open_page(page_of(kind)[0], width=390, height=1400)
+    for part in (".card", "dialog"):
+        if part == "dialog":
+            page.get_by_text("Show it step by step").click()
+        lanes = settled(page).locator(f"{part} .lanes")
+        lanes.scroll_into_view_if_needed()
+
+        assert lanes.evaluate("(lanes) => lanes.scrollLeft") > 0
+        assert set(words) <= set(lanes.evaluate(WORDS_IN_VIEW))
+        assert misfits(page) == []
+
+    numbers = page.locator(".steps .what").evaluate_all(
+        "(all) => all.map((e) => getComputedStyle(e, ':before').content)"
+    )
+    assert numbers == ["none", *(f'"{number}. "' for number in range(1, len(numbers)))]
+
+
+def test_nothing_covers_the_map_or_a_diff_on_a_phone(open_page: PageOpener, page_of: PageWriter) -> None:
+    """The sheet of details leaves the chosen box in view, and the button Copy stands beside its code."""
+    page = open_page(page_of("drill")[0], width=390, height=660)
+    box = page.locator(".box").nth(8)
+    box.evaluate("(box) => box.scrollIntoView({ block: 'end' })")
+    box.click()
+    settled(page)
+
+    assert box.bounding_box()["y"] + box.bounding_box()["height"] <= page.locator(".side").bounding_box()["y"] + 1
+    assert is_in_view(box.locator("strong"))
+
+    page = open_page(page_of("prove")[0], width=390)
+    code, button = (page.locator(".copyable:has(.copy)").first.locator(e).bounding_box() for e in ("pre", ".copy"))
+    assert code["x"] + code["width"] <= button["x"]
+
+
+def test_closing_a_story_keeps_the_place(open_page: PageOpener, page_of: PageWriter) -> None:
+    """The page does not return to the heading that a link at its top has led to."""
+    page = open_page(page_of("drill")[0], height=500)
+    page.get_by_role("link", name="Findings").click()
+    page.locator("#answers button").last.click()
+    place = settled(page).evaluate("scrollY")
+    page.keyboard.press("Escape")
+    page.wait_for_function("() => !location.hash.startsWith('#story')")
+
+    assert settled(page).evaluate("scrollY") == place

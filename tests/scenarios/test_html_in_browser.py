@@ -11,6 +11,9 @@ from support.harness.browser import PageOpener, served_explorer, settled, text_o
 from support.harness.commands import run_command, run_on
 from support.kubernetes.builder import budget, job, service, workload
 
+from clusterproof.checker.render.html.document import Cell, Document, Frame, Story, Table
+from clusterproof.checker.render.html.page import page as page_of
+
 if TYPE_CHECKING:
     from playwright.sync_api import Page
 
@@ -74,7 +77,7 @@ def test_a_cell_leads_to_its_picture(open_page: PageOpener) -> None:
     page = open_page(written())
     text = text_of(page)
     page.locator("#answers button").nth(1).click()
-    drawn = settled(page).locator("dialog svg").first.text_content()
+    drawn = settled(page).locator("dialog .rows svg").first.text_content()
 
     assert text.index("drain Deployment/cart REFUTED Deployment/till REFUTED") < text.index("What can go wrong")
     assert ("till-a" in drawn, "cart-a" in drawn) == (True, False)
@@ -109,9 +112,18 @@ def test_the_limits_of_the_screen_are_not_folded(open_page: PageOpener) -> None:
     assert text_of(page, "#conclusion").count("securityContext") == 1
 
 
+def test_a_long_explanation_keeps_its_first_sentence(open_page: PageOpener) -> None:
+    """Only the further lines of "Happened" are folded."""
+    story = Story(title="A story", frames=(Frame(text="start"),), facts=(("Happened", ("It broke.", *"abcdefghi")),))
+    table = Table(headings=("Answer",), rows=((Cell(text="REFUTED", story=story),),))
+    written().write_text(page_of(Document(title="", command="", headline="", grade="bad", table=table)))
+
+    assert text_of(open_page(f"{written().as_uri()}#story-0-0"), ".why") == "Happened It broke. 9 more lines"
+
+
 def luminances_of_labels(page: Page) -> list[list[float]]:
     """Return the `LUMINANCES` of each word in the first picture, as the screen shows them."""
-    labels = page.locator(".lanes svg").first.locator("text")
+    labels = page.locator(".trace-picture").first.locator("svg:not(.labels) text")
     boxes = labels.evaluate_all("(all) => all.map((each) => each.getBoundingClientRect().toJSON())")
     return page.evaluate(LUMINANCES, [b64encode(page.screenshot()).decode(), boxes])
 

@@ -67,3 +67,7 @@ class Layout:
     """The top and the bottom of the headings, which a browser keeps in view."""
     rows: Sequence[tuple[float, float]] = ()
     """The top and the bottom of the row of each state, if the picture has one for each."""
+    labels: float = 0
+    """Where the labels of the rows end, which a narrow browser keeps in view."""
+    failure: Box | None = None
+    """The part that a narrow browser shows first."""

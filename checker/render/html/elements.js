@@ -46,13 +46,13 @@ function duration(seconds) {
 
 const MOST_LINES = 8;
 
-/** Headings with their lines. More than `most` lines are folded. */
+/** Headings with their lines. Of more than `most` lines, all but the first are folded. */
 function factList(facts, most = MOST_LINES) {
   const paragraph = (line) => element("p", { class: line.startsWith(" ") && "inner" }, breakable(line.trim()));
   const rows = facts.filter(([, lines]) => lines.length).map(([heading, lines]) => [
     element("dt", null, heading),
     element("dd", null, lines.length <= most ? lines.map(paragraph)
-      : element("details", null, element("summary", null, `${lines.length} lines`), lines.map(paragraph))),
+      : [paragraph(lines[0]), element("details", null, element("summary", null, `${lines.length - 1} more lines`), lines.slice(1).map(paragraph))]),
   ]);
   return rows.length ? element("dl", { class: "facts" }, rows) : null;
 }

@@ -155,6 +155,9 @@ class MapView {
 
   choose(number) {
     this.show(this.event, number);
+    if (number === NONE || getComputedStyle(this.side).bottom === "auto") return;
+    // The details are a sheet at the bottom of the window, so the box and its neighbours move up.
+    for (const each of [this.buttons[number].closest(".part"), this.buttons[number]]) each.scrollIntoView({ block: "nearest" });
   }
 
   leave() {
@@ -165,10 +168,10 @@ class MapView {
 
   /** Chooses a box that may be out of sight. */
   goTo(number) {
-    this.choose(number);
     for (const part of this.parts) if (part.boxes.includes(number)) part.view.open = true;
+    this.choose(number);
     this.buttons[number].focus({ preventScroll: true });
-    this.buttons[number].scrollIntoView({ block: this.width < NARROW ? "start" : "nearest", inline: "nearest" });
+    this.buttons[number].scrollIntoView({ block: "nearest", inline: "nearest" });
   }
 
   /** The style of a box: from the event, or from the effect of the chosen box on it. */

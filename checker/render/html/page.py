@@ -158,7 +158,8 @@ class _Stories:
 
 def picture_json(layout: Layout) -> dict[str, Any]:
     """A picture as the page draws it."""
-    return {"svg": svg_element(layout), "headings": layout.headings, "rows": layout.rows}
+    parts = {name: getattr(layout, name) for name in ("headings", "rows", "labels", "failure")}
+    return {"svg": svg_element(layout), **parts}
 
 
 def story_frames(frames: tuple[Frame, ...]) -> Iterator[dict[str, Any]]:

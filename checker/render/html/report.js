@@ -14,6 +14,7 @@ const storyInAddress = () => /^#story-(\d+)-(\d+)$/.exec(location.hash) || [];
 
 function openStory(number, button, first = 0) {
   opener = button;
+  if (map) history.replaceState(null, "", mapAddress());  // or closing would scroll to the anchor of a link
   history.pushState({ isOpenedHere: true }, "", `#story-${number}-${first}`);
   followAddress();
 }
@@ -58,8 +59,9 @@ function storyButton(number, label, attributes) {
 }
 
 function answerTable({ headings, rows, legend }) {
-  const cell = ({ text, grade, story }, column) => {
-    const content = story === null ? text : storyButton(story, text, { "aria-label": `${text}: show the story` });
+  const cell = ({ text, grade, story }, column, [first]) => {
+    const name = [column && `${first.text}, ${headings[column]}`, text, data.stories[story]?.title].filter(Boolean).join(": ");
+    const content = story === null ? text : storyButton(story, text, { "aria-label": name });
     const attributes = { class: grade && `answer ${grade}`, "data-heading": headings[column] };
     return column ? element("td", { role: "cell", ...attributes }, content) : element("th", { role: "rowheader", scope: "row", ...attributes }, content);
   };
@@ -88,7 +90,7 @@ function findingCard(card) {
   const label = (number) => (stories.length > 1 ? data.stories[number].about : "Show it step by step");
   return element("article", { class: `card ${card.grade}` },
     element("h3", null, card.title),
-    story && story.picture && drawWhole(story.picture),
+    story && story.picture && drawLanes(story.picture),
     element("div", { class: "sides" },
       element("div", null, factList(card.facts), codeOf(card),
         element("div", { class: "buttons" }, stories.length > 1 && "Show it step by step for ", stories.map((number) => storyButton(number, label(number)))),
@@ -128,6 +130,7 @@ document.body.append(
     map && answerTable(data.table)),
   dialog);
 if (map) map.settle();
+revealFailures(document);
 addEventListener("hashchange", followAddress);
 addEventListener("keydown", (event) => dialog.open && told.press(event));
 if (location.hash) followAddress();

@@ -7,15 +7,42 @@ function drawSvg([tag, attributes, children]) {
   return shape(tag, attributes, children.map((child) => (Array.isArray(child) ? drawSvg(child) : child)));
 }
 
-const drawWhole = (picture) => element("div", { class: "lanes", tabindex: 0 }, drawSvg(picture.svg));
+/** A picture from its left edge to `right`, between two heights. */
+function cutOut([tag, whole, children], top, bottom, right = whole.width, name = null) {
+  const isInside = ([, { x = 0, y = top, height = 0 }]) => x < right && y + height >= top && y < bottom;
+  const place = { viewBox: `0 ${top} ${right} ${bottom - top}`, width: right, height: bottom - top };
+  return drawSvg([tag, { ...whole, ...place, class: name, "aria-hidden": name && "true" }, children.filter(isInside)]);
+}
 
-/** The rows of a picture below headings that stay in view. onpick receives the step that is clicked. */
-function drawDiagram({ svg: [tag, whole, children], headings, rows }, onpick) {
-  const part = (top, bottom, more) => drawSvg([tag, { ...whole, viewBox: `0 ${top} ${whole.width} ${bottom - top}`, height: bottom - top, ...more }, children]);
-  const body = part(headings[1], whole.height);
-  body.append(...rows.map(([top, bottom], number) => shape("rect",
-    { class: "row", x: 1, y: top + 1, width: whole.width - 2, height: bottom - top - 2, onclick: () => onpick(number) })));
-  return element("div", { class: "lanes diagram", tabindex: 0 }, part(...headings, { class: "headings", "aria-hidden": "true" }), body);
+/**
+ * A picture whose headings and labels stay in view while it scrolls. The sentences around it are apart from it.
+ * With onpick, which receives the step that is clicked, it has no title, and its rows can be chosen.
+ */
+function drawLanes({ svg, headings: [top, below], rows, labels, failure }, onpick) {
+  const { width, height } = svg[1], end = rows.length ? rows.at(-1)[1] + 8 : height, body = cutOut(svg, below, end);
+  const band = (name, whole, ...heights) => element("div", { class: name }, whole, labels > 0 && cutOut(svg, ...heights, labels, "labels"));
+  if (failure) body.append(shape("rect", { class: "failure", x: failure[0], y: failure[1], width: failure[2], height: failure[3] }));
+  if (onpick) {
+    body.append(...rows.map(([y, bottom], number) => shape("rect",
+      { class: "row", x: 1, y: y + 1, width: width - 2, height: bottom - y - 2, onclick: () => onpick(number) })));
+  }
+  return element("div", { class: "trace-picture" },
+    !onpick && top > 0 && element("div", { class: "title" }, cutOut(svg, 0, top)),
+    element("div", { class: onpick ? "lanes diagram" : "lanes", tabindex: 0 },
+      below > top && band("headings", cutOut(svg, top, below), top, below), band("rows", body, below, end)),
+    end < height && element("div", { class: "notes" }, cutOut(svg, end, height)));
+}
+
+/** Scrolls each picture in a part of the page to its failing step, which only a narrow screen lays out. */
+function revealFailures(region) {
+  for (const failure of region.querySelectorAll(".failure")) {
+    if (failure.getBoundingClientRect().width) revealInLanes(failure.closest(".lanes"), failure);
+  }
+}
+
+function revealInLanes(lanes, item) {
+  const size = (selector) => lanes.querySelector(selector)?.getBoundingClientRect() ?? { width: 0, height: 0 };
+  reveal(lanes, item, size(".headings").height, size(".labels").width);
 }
 
 // ---------------------------------------------------------------- steps
@@ -28,11 +55,11 @@ function changeTable(changes) {
       element("th", { scope: "row" }, breakable(object), " ", element("span", null, breakable(field))), element("td", null, value))))));
 }
 
-/** A step in a list, with its time where that is new. */
-function stepLabel(frame, before) {
+/** A step in a list, with its number, and with its time where that is new. */
+function stepLabel(frame, before, number) {
   return [
     element("span", { class: "time" }, frame.seconds === null || (before && before.seconds === frame.seconds) ? "" : duration(frame.seconds)),
-    element("span", { class: "what" }, frame.struck && element("b", { class: "fault" }, "Fault"), breakable(frame.text),
+    element("span", { class: "what", "data-number": number || null }, frame.struck && element("b", { class: "fault" }, "Fault"), breakable(frame.text),
       frame.who && element("small", null, breakable(frame.who))),
   ];
 }
@@ -42,15 +69,14 @@ function stepTitle(frame) {
   return [frame.seconds === null ? "" : `${duration(frame.seconds)}: `, breakable(frame.text), frame.who && element("small", null, ` ${frame.who}`)];
 }
 
-/** Scrolls a list, and nothing around it, until one of its items is visible. covered: the height of its headings. */
-function reveal(list, item, covered = 0) {
+/** Scrolls a list, and nothing around it, until the beginning of an item is visible. above, beside: what its headings and labels cover. */
+function reveal(list, item, above = 0, beside = 0) {
   const [outer, inner] = [list.getBoundingClientRect(), item.getBoundingClientRect()];
-  const [top, bottom, right] = [outer.top + covered, outer.top + list.clientHeight, outer.left + list.clientWidth];
+  const [top, bottom, right] = [outer.top + above, outer.top + list.clientHeight, outer.left + list.clientWidth];
   if (inner.top < top) list.scrollTop -= top - inner.top;
   else if (inner.bottom > bottom) list.scrollTop += inner.bottom - bottom;
-  if (inner.width > outer.width) return;  // the user chooses which part of a wide row to read
-  if (inner.left < outer.left) list.scrollLeft -= outer.left - inner.left;
-  else if (inner.right > right) list.scrollLeft += inner.right - right;
+  if (item.matches(".row")) return;  // the user chooses which part of a wide row to read
+  list.scrollLeft += Math.min(inner.left - outer.left - beside, Math.max(inner.right - right, 0));
 }
 
 // ---------------------------------------------------------------- the arrow keys
@@ -95,12 +121,16 @@ class StoryView {
 
   /** Shows a step of a story, which may be another one than before. The view has to be in the page. */
   tell(story, step) {
-    if (!same(story, this.story)) {
+    const isNew = !same(story, this.story);
+    if (isNew) {
       Object.assign(this, { story, now: null, last: story.frames.length - 1, states: statesOf(story.frames) });
       this.worth = worthShowing(this.states);
       this.drawTrace();
     }
     this.show(Math.min(step, this.last));
+    if (!isNew) return;
+    revealFailures(this.view);
+    this.revealStep();
   }
 
   move(step) {
@@ -131,7 +161,7 @@ class StoryView {
   drawTrace() {
     const { picture, frames } = this.story;
     if (!picture || isPicture(this.states[0])) redraw(this.trace);
-    else redraw(this.trace, picture.rows.length === frames.length ? drawDiagram(picture, (step) => this.move(step)) : drawWhole(picture));
+    else redraw(this.trace, drawLanes(picture, picture.rows.length === frames.length && ((step) => this.move(step))));
   }
 
   drawControls() {
@@ -149,7 +179,7 @@ class StoryView {
     const button = (frame, number) => element("button", {
       type: "button", class: frame.struck && "struck", "data-key": `frame ${number}`, onclick: () => this.move(number),
       "aria-current": number === this.now && "step", tabindex: number === this.now ? 0 : -1,
-    }, stepLabel(frame, frames[number - 1]));
+    }, stepLabel(frame, frames[number - 1], number));
     redraw(this.steps, frames.map((frame, number) => element("li", null, button(frame, number))),
       ending && element("li", { class: "ending" }, ending));
   }
@@ -161,7 +191,7 @@ class StoryView {
     if (isPicture(state)) {
       redraw(this.services, keys.some(isService) && drawPicture(state, before, new Set(keys.filter(isService))));
       redraw(this.state, drawPicture(state, before, new Set(keys.filter((key) => !isService(key))), this.menu), this.wholeChoice(),
-        picture && drawWhole(picture), changes.length > 0 && changeTable(changes));
+        picture && drawLanes(picture), changes.length > 0 && changeTable(changes));
     } else redraw(this.state, drawFields(state, before, new Set(keys)), this.wholeChoice());
   }
 
@@ -177,6 +207,6 @@ class StoryView {
   revealStep() {
     reveal(this.steps, this.steps.children[this.now]);
     const diagram = this.trace.querySelector(".diagram");
-    if (diagram) reveal(diagram, diagram.querySelector(".current"), diagram.firstChild.getBoundingClientRect().height);
+    if (diagram) revealInLanes(diagram, diagram.querySelector(".current"));
   }
 }

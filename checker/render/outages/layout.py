@@ -145,6 +145,7 @@ class _Canvas:
         for note in outage.notes:
             self._paragraph(note, 14, GREY)
         self.y += 16
+        begin = self.y - GAP
         if outage.first_lost:
             self._flag()
         top = self.y
@@ -160,8 +161,8 @@ class _Canvas:
         self._consequences(below)
         self._pod_lanes()
         self._totals()
-        self._shade_outage(top)
-        return Layout(self.title, self.width, self.y + MARGIN - GAP, self.shapes)
+        failure, height = self._shade_outage(top), self.y + MARGIN - GAP
+        return Layout(self.title, self.width, height, self.shapes, (begin, begin), (), self._left(0), failure)
 
     def _left(self, column: float) -> float:
         return MARGIN + self.headings + min(column, self.narrow) * self.column + max(0, column - self.narrow) * FOR_EVER
@@ -299,10 +300,13 @@ class _Canvas:
             self._bar(printable(outage.routes), map(_routes_cell, outage.moments))
         self._bar("availability", (_availability_cell(outage, each) for each in outage.moments))
 
-    def _shade_outage(self, top: float) -> None:
+    def _shade_outage(self, top: float) -> Box | None:
+        """Draw the background of the columns in which something is wrong, and return the top of the first one."""
         down = [column for column, each in enumerate(self.outage.moments) if each.is_down]
         if self.outage.first_lost:
             down = [self.outage.first_lost, len(self.outage.moments) - 1]
-        if down:
-            width = self._left(down[-1] + 1) - self._left(down[0]) - 3
-            self.shapes.insert(0, Box(self._left(down[0]), top, width, self.y - GAP - top, PALE_RED))
+        if not down:
+            return None
+        left, width = self._left(down[0]), self._left(down[-1] + 1) - self._left(down[0]) - 3
+        self.shapes.insert(0, Box(left, top, width, self.y - GAP - top, PALE_RED))
+        return Box(left, top, self._left(down[0] + 1) - left, BAR, "")
