@@ -241,7 +241,7 @@ def _false_since(trace: Trace) -> list[str]:
     if trace.kind == "eventually_always" and len(trace.false_in) > len(trace.steps):
         return ["this never becomes true"]
     endings = {
-        "leads_to": "`given` holds, and `then` never follows",
+        "leads_to": "the condition holds, and what should follow never does",
         "again_and_again": "this stops happening",
         "always_eventually": "from some moment on, this is never true again",
     }

@@ -61,8 +61,17 @@ class _Share(BoundReached):
         return share_of(super().with_time_limit(limit))
 
 
+class _AfterRefutation(StopReason):
+    __slots__ = ()
+
+
+_ENDED_EARLY = "the search ended early, because it had already found a counterexample"
+
+
 def share_of(limit: StopReason) -> StopReason:
     """A search has used up its part of a time limit, so the check may end well before that limit."""
+    if isinstance(limit, _AfterRefutation):  # the user has set no such limit
+        return StopReason(_ENDED_EARLY, limit.by)
     return limit if isinstance(limit, _Share) else _Share(f"its share of {limit}", limit.by)
 
 
@@ -72,7 +81,7 @@ class _NoTimeForLoops(StopReason):
     def with_time_limit(self, limit: StopReason) -> StopReason:
         """The time after a refutation reaches a search as a bound on seconds, although the user has set none."""
         if limit.by is StoppedBy.REFUTATION:
-            return StopReason("the search ended early, because it had already found a counterexample")
+            return StopReason(_ENDED_EARLY)
         return self
 
 
@@ -139,7 +148,7 @@ def values_bound(error: TooManyValuesError) -> StopReason:
 
 def more_seconds_over(seconds: float) -> StopReason:
     """The time that a search continues after the first refutation is over."""
-    return StopReason(f"stopped {seconds:g} seconds after the first refutation", StoppedBy.REFUTATION)
+    return _AfterRefutation(f"stopped {seconds:g} seconds after the first refutation", StoppedBy.REFUTATION)
 
 
 def stopped_by(reason: str | None) -> StoppedBy | None:

@@ -95,13 +95,20 @@ def check_events(
         found = [each.simulated or each for each in found]
     with deferred_interrupts():
         result = runs.after_the_searches(_joined(subject, plan, searches, found))
-        result = with_unusual_placements(subject, result, limit)
+        result = _with_simulated_steps(with_unusual_placements(subject, result, limit))
     result = with_untraced_shortages(
         plan, attrs.evolve(result, properties=(*result.properties, *simulations.without_row))
     )
     assumed = (*_stand_ins_in_findings(plan, result), *result.assumptions)
     result = attrs.evolve(result, assumptions=assumed, seconds=work_clock.now() - limit.started)
     return in_requested_order(with_time_limit(result, share_of(limit.over())), subject)
+
+
+def _with_simulated_steps(result: CheckResult) -> CheckResult:
+    """A counterexample of a simulation takes steps that no search has counted, and its marks are unknown."""
+    taken = {f"{step.component}.{step.action}" for trace in result.traces for step in trace.steps}
+    never_fired = tuple(each for each in result.never_fired if each not in taken)
+    return attrs.evolve(result, never_fired=never_fired, marks_missing=() if taken else result.marks_missing)
 
 
 def _stand_ins_in_findings(plan: EventPlan, result: CheckResult) -> Iterator[str]:

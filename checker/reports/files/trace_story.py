@@ -81,7 +81,7 @@ def frame_of(step: TraceStep, state: Mapping[str, Any]) -> Frame:
     elif step.line:
         call = step.line
     elif step.choices:
-        call = f"{call} → {step.choices}"
+        call = f"{call} (choice: {step.choices})"
     cells = [change_cells(change) for change in step.changes]
     return Frame(
         text=f"{call} at {step.place}" if step.place else call,

@@ -223,7 +223,7 @@ def _pod_state(c: Cluster, p: PodId) -> tuple[str, Grade]:
         return "dead", "bad"
     if p in c.containers:
         return _container_state(c, p)
-    return ("stopped" if pod.deleting and pod.phase is PodPhase.RUNNING else "not started"), "waiting"
+    return ("stopped" if pod.phase is PodPhase.RUNNING else "not started"), "waiting"
 
 
 def _container_state(c: Cluster, p: PodId) -> tuple[str, Grade]:

@@ -7,11 +7,11 @@ import attrs
 from clusterproof.checker.k8s.drill.model.causes import Cause, Cure, Harm
 from clusterproof.checker.k8s.drill.model.outcome import FOREVER, HOUR, ServiceResult
 from clusterproof.checker.k8s.drill.model.proposals import ProposedFix
-from clusterproof.checker.k8s.drill.model.story import Reason
+from clusterproof.checker.k8s.drill.model.story import Reason, Why
 from clusterproof.checker.k8s.drill.report.commands import commands_for
 from clusterproof.checker.k8s.drill.report.effects import effect_text
 from clusterproof.checker.k8s.drill.report.findings import Finding, alike, findings_of, is_invented, title_template
-from clusterproof.checker.k8s.drill.report.story import diagnosis_of, line_text, reason_text
+from clusterproof.checker.k8s.drill.report.story import assuming, diagnosis_of, line_text, reason_text, remedy_text
 from clusterproof.checker.k8s.drill.report.words import cell, short_names, workload_names
 from clusterproof.checker.k8s.drill.result import DrillResult
 from clusterproof.checker.reports.conclusion.acceptance import FOR_GOOD
@@ -210,6 +210,8 @@ class Describer:
             yield from self._names("still fails with", self._still_needed(finding), is_full=False)
         elif cause.code in ("unhealthy-pods", "starting-pods"):
             yield "help", CODES[cause.code].remedy
+        elif cause.code == "partial-recovery" and (remedy := finding.worst.remedy) and remedy.kind is not Why.ACT:
+            yield "help", f"It does not recover until you {remedy_text(remedy)}{assuming(remedy)}."
         elif finding.defect:
             yield from (("help", each) for each in diagnosis_of(finding.defect).change[:2])
         elif cause.code == "no-standby" and single:

@@ -50,7 +50,7 @@ def pull_always(facts: Facts) -> Iterator[Note]:
 @warning(
     "Several pods have no PodDisruptionBudget",
     "{0} {0:has|have} no PodDisruptionBudget, so nothing keeps a drain from taking the last pod.",
-    "The drill drained one node at a time.",
+    "Add one that lets a single pod go at a time. The drill found no outage only because it drains nodes one by one.",
 )
 def drain_pace(facts: Facts) -> Iterator[Note]:
     """The Services that survive an upgrade only because of its pace: no budget holds back the next drain."""
