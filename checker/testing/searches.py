@@ -70,8 +70,7 @@ def check(
         SpecError: if the specification is wrong.
     """
     __tracebackhide__ = True
-    _require_system(system)
-    remove_old_pages(out)
+    _begin(system, out)
     properties = _names(properties)
     if source := source_of(system):
         from clusterproof.checker.testing.in_tests import check_source  # Hypothesis is slow to load
@@ -135,9 +134,8 @@ def explore(
     from clusterproof.checker.explore.database import DatabaseSection
     from clusterproof.checker.testing import conventions
 
-    _require_system(system)
+    _begin(system, out)
     _require_count(examples)
-    remove_old_pages(out)
     properties, profile = _names(properties), profile or conventions.default_profile()
     seed = conventions.default_seed(profile) if seed is None else seed
     notes = [row("seed", f"{seed}; explore(..., seed={seed}) repeats this search")]
@@ -220,10 +218,11 @@ def _key_of_test(caller: CodeType) -> bytes:
     return f"{test!a}\0".encode()
 
 
-def _require_system(given: object) -> None:
+def _begin(given: object, out: FilePath) -> None:
     __tracebackhide__ = True
     if not isinstance(given, System):
         raise UsageError(f"a {type(given).__name__} is no system; pass system_from(manifests=...) or System(...)")
+    remove_old_pages(out)
 
 
 def _names(properties: Iterable[str] | None) -> list[str] | None:

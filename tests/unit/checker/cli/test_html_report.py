@@ -43,14 +43,17 @@ def test_a_drill_as_a_page(command: Callable[..., Any]) -> None:
     assert data["cards"][0]["title"] in done.out
     assert data["headline"] == "web is down for 6m when a node is lost."
     assert all(line in done.out for _, lines in data["passages"] for line in lines)
-    assert data["command"] == "clusterproof drill -f web.yaml"
+    assert data["command"] == "clusterproof drill -f web.yaml --event worker-lost --twice all"
     [[service, pods, lost]] = data["table"]["rows"]
     assert (service["text"], pods["text"], lost["text"], lost["grade"]) == ("web", "1 pod", "DOWN 6m", "bad")
     [code] = data["cards"][0]["code"]
     assert code["text"].endswith("  1 | spec:\n    +   replicas: 2")
     assert code["to_copy"] == "spec:\n  replicas: 2"
     story = data["stories"][lost["story"]]
-    assert story["replay"] == "clusterproof drill -f web.yaml --event worker-lost -v"
+    assert (
+        story["replay"]
+        == "clusterproof drill -f web.yaml --event worker-lost --twice all --explain Service/shop/web -v"
+    )
     [pod] = [pod for thing in states(story)[1].values() for pod in thing.get("pods", ())]
     assert (pod["name"], pod["really"], pod["reported"], pod["unnoticed"]) == ("web-a", "dead", "1/1 Running", True)
 
