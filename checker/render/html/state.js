@@ -76,7 +76,8 @@ function drawNode([name, thing, changed, before], menu) {
 
 function drawPod(pod, changed, menu) {
   return element("li", { class: `thing pod ${pod.grade}${changed ? " changed" : ""}`, "data-key": `pod ${pod.name}` },
-    element("strong", null, pod.name), element("span", { class: "really" }, pod.really), " ", says(pod), menu(pod.name));
+    element("strong", null, pod.name), pod.note && element("small", null, pod.note),
+    element("span", { class: "really" }, pod.really), " ", says(pod), menu(pod.name));
 }
 
 // ---------------------------------------------------------------- any other system

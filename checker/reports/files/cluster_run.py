@@ -60,4 +60,5 @@ def _plain(thing: PictureItem, shared: str) -> dict[str, Any]:
     pods = [{"name": pod.name.removeprefix(shared), **_plain(pod, shared)} for pod in thing.inside]
     inside = {"pods": pods} if pods else {}
     unnoticed = {"unnoticed": True} if thing.unnoticed else {}
-    return {"really": thing.really, "reported": thing.reported, "grade": thing.grade, **unnoticed, **inside}
+    note = {"note": thing.note} if thing.note else {}
+    return {"really": thing.really, "reported": thing.reported, "grade": thing.grade, **unnoticed, **note, **inside}

@@ -5,7 +5,7 @@ The two can differ: the pods of a lost machine are dead, but kubectl prints `Run
 
 from __future__ import annotations
 
-from collections.abc import Iterable, Iterator, Mapping
+from collections.abc import Collection, Iterator, Mapping
 from typing import Any, Literal
 
 import attrs
@@ -40,6 +40,8 @@ Grade = Literal["good", "waiting", "bad"]
 
 NO_ANSWER = "no answer"
 """The text that replaces kubectl's output while no API server answers."""
+_REUSED = "a new pod, with the name of a deleted one"
+"""The model has few names, so the old pod would seem to have moved."""
 
 _REQUESTS: Mapping[Availability, tuple[str, Grade]] = {
     Availability.ANSWERED: ("every request is answered", "good"),
@@ -63,6 +65,7 @@ class PictureItem:
     reported: str = ""
     """The state that kubectl prints."""
     grade: Grade = "good"
+    note: str = ""
     unnoticed: bool = False
     """Whether the state is bad, but kubectl reports a good one."""
     inside: tuple[PictureItem, ...] = ()
@@ -130,14 +133,16 @@ def _workloads(instant: Instant, *, answers: bool) -> Iterator[PictureItem]:
         yield _workload(c, daemon, scope.daemon_sets[daemon].all_pods, f"{ready}/{desired}", answers=answers)
 
 
-def _workload(c: Cluster, name: str, its_pods: Iterable[PodId], ready: str, *, answers: bool) -> PictureItem:
+def _workload(c: Cluster, name: str, its_pods: Collection[PodId], ready: str, *, answers: bool) -> PictureItem:
     running = sum(_container_state(c, p)[1] == "good" for p in its_pods if p in c.containers)
     reported, wanted = map(int, ready.split("/"))
+    # A rollout may hang while all old pods run.
+    pending = sum(c.pods[p].phase is PodPhase.PENDING for p in its_pods if p in c.pods) if running >= wanted else 0
     return PictureItem(
         name=name,
-        really=f"{running} of {wanted} run",
+        really=f"{running} of {wanted} run" + (f", and {counted(pending, 'new pod')} pending" if pending else ""),
         reported=f"{ready} ready" if answers else NO_ANSWER,
-        grade="good" if running >= wanted else "waiting" if running else "bad",
+        grade="good" if running >= wanted and not pending else "waiting" if running else "bad",
         unnoticed=answers and running < wanted <= reported,
     )
 
@@ -179,6 +184,8 @@ def _nodes(instant: Instant, *, answers: bool) -> Iterator[PictureItem]:
         really, grade = _pod_state(c, p)
         unnoticed = answers and grade != "good" and status == "Running" and _all_ready(str(ready))
         item = PictureItem(name=pod_name(p), really=really, reported=reported, grade=grade, unnoticed=unnoticed)
+        if any(p in step.before.pods and p not in step.after.pods for step in instant.past):
+            item = attrs.evolve(item, note=_REUSED)
         inside.setdefault(pod.node, []).append(item)
     for p, container in c.containers.items():
         if p not in c.pods:
