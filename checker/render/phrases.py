@@ -184,9 +184,12 @@ def starved_text(starved: Starved) -> str:
     return f"{printable(starved.step)} is possible in {where}, but never happens"
 
 
-def reasons(trace: Trace, *, brief: bool = False, with_fixes: bool = True) -> list[tuple[str, list[str]]]:
+def reasons(
+    trace: Trace, subject: str = "this", *, brief: bool = False, with_fixes: bool = True
+) -> list[tuple[str, list[str]]]:
     """The explanation of a trace as headings with their lines: `expected`, `happened` and the fixes, or `shows`.
 
+    subject: how the lines of `happened` refer to the claim.
     brief: if the system explains in words what happened, leave out the violating objects. Without steps of the
         user's own components, also leave out the step after which there is no way back.
     """
@@ -199,7 +202,8 @@ def reasons(trace: Trace, *, brief: bool = False, with_fixes: bool = True) -> li
     if trace.kind in WITNESS_KINDS:
         parts = [("shows", [*says, *details])]
     else:
-        happened = [*map(printable, (*why.blame, *what_happened(why)))] or (_false_since(trace) if says else [])
+        happened = [*map(printable, (*why.blame, *what_happened(why)))]
+        happened = happened or (_false_since(trace, subject) if says else [])
         is_explained = brief and why.happened and not any(step.is_own for step in trace.steps)
         lost = [] if is_explained else way_back_lines(trace)
         parts = [("expected", says), ("happened", [*happened, *details, *lost])]
@@ -234,18 +238,18 @@ def code_rows(*traces: Trace) -> list[tuple[str, list[str]]]:
     return [("code", [printable(f"{', '.join(codes)} (see clusterproof prove --explain {codes[0]})")])]
 
 
-def _false_since(trace: Trace) -> list[str]:
+def _false_since(trace: Trace, subject: str) -> list[str]:
     """Since when the claim is false, if the system has no better explanation."""
     if trace.kind in SAFETY_KINDS:
-        return [f"this is false after step {len(trace.steps)}" if trace.steps else "this is false at the start"]
+        return [f"{subject} is false " + (f"after step {len(trace.steps)}" if trace.steps else "at the start")]
     if trace.kind == "eventually_always" and len(trace.false_in) > len(trace.steps):
-        return ["this never becomes true"]
+        return [f"{subject} never becomes true"]
     endings = {
         "leads_to": "the condition holds, and what should follow never does",
-        "again_and_again": "this stops happening",
-        "always_eventually": "from some moment on, this is never true again",
+        "again_and_again": f"{subject} stops happening",
+        "always_eventually": f"from some moment on, {subject} is never true again",
     }
-    return [endings.get(trace.kind, "this does not stay true")]
+    return [endings.get(trace.kind, f"{subject} does not stay true")]
 
 
 def witness_text(witness: Witness) -> str:
