@@ -126,9 +126,9 @@ exit codes:
 EXPLORER = """\
 examples:
   clusterproof explorer hello-server         stop the control plane, and see what keeps running
-  clusterproof explorer -f k8s/              your own manifests: what if this worker fails now?
+  clusterproof explorer -f k8s/              your own manifests: start a rollout, or lose a worker
   clusterproof explorer bridge.py            any specification
-  clusterproof explorer traces/web.json      go on where a trace ends
+  clusterproof explorer traces/web.json      go on where a trace ends; web.json@2 shows step 2
 
 The page is served on this machine only. Ctrl-C ends it.
 """

@@ -74,7 +74,7 @@ def length_text(trace: Trace) -> str:
 def title(trace: Trace) -> str:
     """The title of a trace, such as `REFUTED replicas-converge [Deployment/web]`."""
     if trace.kind == RUN_KIND:
-        return f"DRILL {printable(trace.says)}" if DRILL in trace.run else "RUN that breaks nothing"
+        return printable(f"DRILL {trace.says}" if DRILL in trace.run else f"RUN that breaks {trace.says or 'nothing'}")
     if trace.kind == ERROR_KIND:
         return f"ERROR {printable(trace.property_name)}"
     word = "REACHED" if trace.kind in WITNESS_KINDS else "REFUTED"

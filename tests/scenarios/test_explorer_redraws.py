@@ -6,7 +6,7 @@ from collections.abc import Iterator
 from typing import TYPE_CHECKING
 
 import pytest
-from support.harness.browser import PageOpener, served_explorer, settled, text_of
+from support.harness.browser import PageOpener, press_keys, served_explorer, settled, text_of
 from support.harness.page_layout import has_focus, is_in_view, misfits, resize, step_shown
 
 if TYPE_CHECKING:
@@ -116,6 +116,15 @@ def test_the_arrow_keys_work_wherever_the_focus_is(open_page: PageOpener, table:
     assert step_shown(page) == 3
 
 
+def test_the_page_takes_keys(open_page: PageOpener, cluster: str) -> None:
+    """Tab leads through all controls, also in an open menu and among saved files, and the start takes a number."""
+    page = open_page(cluster)
+    for target in (offer(page, "crash-node", WORKER), control(page, "save"), page.locator(".menu summary").first):
+        click(target)
+
+    assert press_keys(page) == 1
+
+
 def test_a_field_keeps_its_arrow_keys(open_page: PageOpener, cluster: str) -> None:
     """In the number of the start, the arrow keys move the caret."""
     page = open_page(f"{cluster}#0.0")
@@ -158,7 +167,7 @@ def test_a_second_enter_takes_no_other_action(open_page: PageOpener, cluster: st
 def test_a_control_that_stays_keeps_the_focus(open_page: PageOpener, cluster: str) -> None:
     """The focus stays after a step, a run, a save, a move of the slider and another start."""
     page = open_page(cluster)
-    other = offer(page, "partition-node", WORKER)
+    other = offer(page, "reboot-node", WORKER)
     other.focus()
     offer(page, "crash-container").first.dispatch_event("click")  # adds groups above the focused button
     assert (step_shown(settled(page)), has_focus(other)) == (1, True)
@@ -255,7 +264,7 @@ def test_answers_are_in_view(open_page: PageOpener, cluster: str, width: int) ->
     for selector in (".now h3", ".strip:has-text('Services') .really", ".properties .bad strong"):
         assert is_in_view(page.locator(selector).first), selector
     click(control(page, "save"))
-    assert is_in_view(page.locator(".saved h2"))
+    assert is_in_view(page.locator(".saved h2").first)
 
 
 # ---------------------------------------------------------------- wrong addresses

@@ -3,7 +3,8 @@
 from __future__ import annotations
 
 import argparse
-from collections.abc import Callable, Mapping
+import sys
+from collections.abc import Callable, Iterator, Mapping
 from http import HTTPStatus
 from pathlib import Path
 from threading import Lock
@@ -17,6 +18,9 @@ from clusterproof.checker.cli.local_server import LocalHandler, LocalServer, Ref
 from clusterproof.checker.render.escape import printable
 from clusterproof.checker.render.html.page import harmless, html
 from clusterproof.checker.reports.terminal.output import not_written
+from clusterproof.checker.reports.words import from_here
+from clusterproof.checker.request.request import paths_in
+from clusterproof.checker.request.subject import Subject
 from clusterproof.checker.search.replay.replay import ReplayError
 from clusterproof.errors import SpecError, UserCodeError
 
@@ -32,7 +36,7 @@ def run(options: argparse.Namespace) -> int:
     session = Session(subject=start.subject, directory=Path(options.out))
     choices = start.choices(session.visits)
     with Explorer(session=session, command=start.command, port=port) as server:
-        title, address = printable(start.subject.title), server.address_of(choices)
+        title, address = printable(start.subject.title), server.address_of(choices, start.step)
         server.serve_until_interrupted(f"{title}: open {address} in a browser; Ctrl-C ends it")
     return 0
 
@@ -45,6 +49,7 @@ class Explorer(LocalServer):
         super().__init__(port, _Handler)
         self.session = session
         self.lock = Lock()
+        self.times = {path: _time_of(path) for path in _files_of(session.subject)}
         data = {"token": self.token, "title": session.subject.title, "command": command}
         self.page = html(
             f"clusterproof explorer: {session.subject.title}",
@@ -53,9 +58,10 @@ class Explorer(LocalServer):
             connect=True,
         )
 
-    def address_of(self, choices: Choices) -> str:
-        """The address that opens the page after some choices."""
-        return f"{self.address}/" + (f"#{'.'.join(map(str, choices))}" if len(choices) > 1 else "")
+    def address_of(self, choices: Choices, step: int | None) -> str:
+        """The address that opens the page at a step of some choices, by default the last."""
+        shown = "" if step is None else f"@{step}"
+        return f"{self.address}/" + (f"#{'.'.join(map(str, choices))}{shown}" if choices != (0,) else "")
 
     def answer(self, path: str, asked: Mapping[str, Any]) -> dict[str, Any]:
         """Answer a request of the page. Raises Refused and NoSuchStep."""
@@ -72,15 +78,15 @@ class Explorer(LocalServer):
             raise Refused("the steps of an address should be whole numbers")
         if not 0 < len(choices) <= MAX_CHOICES:
             raise Refused(f"an address should have from 1 to {MAX_CHOICES} numbers")
+        if edited := next((file for file, time in self.times.items() if _time_of(file) != time), None):
+            raise Refused(f"{from_here(edited)} has changed: start clusterproof explorer again")
         with self.lock:
             return answers[path](tuple(choices), asked)
 
     def _view(self, choices: Choices, asked: Mapping[str, Any]) -> dict[str, Any]:
         at = asked.get("at")
-        if type(at) is not int or not 0 <= at < len(choices):
-            raise Refused(
-                f"this address has no step {at}" if type(at) is int else "the step after @ should be a number"
-            )
+        if "at" in asked and type(at) is not int:
+            raise Refused("the step after @ should be a number")
         return self.session.view(choices, at)
 
     def _run(self, choices: Choices, asked: Mapping[str, Any]) -> dict[str, Any]:
@@ -89,7 +95,7 @@ class Explorer(LocalServer):
             raise Refused("until should be time or rest")
         runner = Runner(self.session.visits, choices)
         note = runner.run(until)
-        return {**self.session.view(runner.choices, len(runner.choices) - 1), "note": note}
+        return {**self.session.view(runner.choices), "note": note}
 
     def _wait(self, choices: Choices, asked: Mapping[str, Any]) -> dict[str, Any]:
         seconds = asked.get("seconds")
@@ -97,13 +103,26 @@ class Explorer(LocalServer):
             raise Refused(f"seconds should be a number from 1 to {MAX_SECONDS}")
         runner = Runner(self.session.visits, choices)
         note = runner.wait(seconds)
-        return {**self.session.view(runner.choices, len(runner.choices) - 1), "note": note}
+        return {**self.session.view(runner.choices), "note": note}
 
     def _save(self, choices: Choices, _asked: Mapping[str, Any]) -> dict[str, Any]:
         try:
             return {"traces": self.session.save(choices)}
         except OSError as error:
             raise Refused(not_written(error)) from None
+
+
+def _files_of(subject: Subject) -> Iterator[Path]:
+    """The loaded modules, the named files, the YAML in named folders, and the files that the objects come from."""
+    modules = [getattr(each, "__file__", None) for each in [*sys.modules.values()]]
+    named = [subject.asked.target, subject.asked.check_file] if subject.asked else []
+    written = (each.source.file for manifests in subject.applied for each in manifests.written)
+    for path in map(Path, filter(None, {*modules, *named, *written, *paths_in(subject.request)})):
+        yield from path.rglob("*.y*ml") if path.is_dir() else [path]
+
+
+def _time_of(path: Path) -> float | None:
+    return path.stat().st_mtime if path.is_file() else None
 
 
 class _Handler(LocalHandler):

@@ -1,7 +1,7 @@
 """Finds the repairs among the possible steps, so that a fault lasts until the user ends it.
 
 A repair is a step for which the specification sets no time limit, which was not possible before a fault, and which
-gives a field the value back that the fault has taken from it. So no list of names is needed.
+gives a field the value back that the fault has taken from it. So a specification need not name its repairs.
 """
 
 from __future__ import annotations

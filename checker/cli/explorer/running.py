@@ -8,6 +8,7 @@ from typing import Literal
 from attrs import field
 
 from clusterproof.checker.cli.explorer.visits import Choices, Visit, Visits
+from clusterproof.checker.render.focus import repairs
 from clusterproof.checker.search.replay.building import seconds_of
 from clusterproof.checker.search.replay.replay import pause
 from clusterproof.data_classes import define
@@ -17,6 +18,7 @@ from clusterproof.runtime.instances import Step
 USERS = ("user", "clients")
 MAX_STEPS = 400
 """The most steps that are taken at once."""
+RAISES = "The run ends here, because a step raises an exception."
 
 Until = Literal["time", "rest"]
 Kind = Literal["fault", "repair", "user", "time", "next"]
@@ -30,7 +32,8 @@ def kind_of(step: Step, visit: Visit, compiled: Compiled) -> Kind:
         return "fault"
     if step.instance.component in USERS:
         return "user"
-    return "repair" if (step.instance, step.label) in visit.damage.repairs else "next"
+    is_built_in_repair = repairs(step.instance.component) and not step.instance.is_own
+    return "repair" if is_built_in_repair or (step.instance, step.label) in visit.damage.repairs else "next"
 
 
 @define(eq=False)
@@ -69,6 +72,8 @@ class Runner:
         """Go on for exactly this long, whether timers run or not. Returns a note for the user."""
         seen = {self._here.row}  # within this second, so that a loop without time does not stop the clock
         while len(self.choices) < self._limit:
+            if self._here.raised:
+                return RAISES
             steps = self._here.steps.steps
             choice = next((each for each in self._due() if steps[each].row not in seen), None)
             if choice is None:
@@ -111,7 +116,10 @@ class Runner:
             self._last_taken[self._here.step.instance.number] = len(self.choices)
 
     def _why_nothing_happens(self) -> str:
+        if self._here.raised:
+            return RAISES
         if self._timer() is not None:
             return "Nothing happens before time passes."
-        lasting = " A fault lasts until you repair it." if self._here.damage.repairs else ""
+        kinds = (kind_of(step, self._here, self.visits.compiled) for step in self._here.steps.steps)
+        lasting = " A fault lasts until you repair it." if "repair" in kinds else ""
         return f"Nothing happens by itself here.{lasting}"

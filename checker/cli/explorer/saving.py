@@ -1,11 +1,14 @@
-"""Writes an execution as traces: one for each property that it has broken, or else one with all its steps."""
+"""Writes an execution as traces: the part up to each failure, and all its steps."""
 
 from __future__ import annotations
 
-from collections.abc import Iterator, Sequence
+from collections.abc import Sequence
 from pathlib import Path
 
-from clusterproof.checker.cli.explorer.property_status import PropertyStatus
+from attrs import evolve
+
+from clusterproof.checker.cli.explorer.property_status import FAILED, PropertyStatus
+from clusterproof.checker.cli.explorer.visits import Visit, path_of, waits_in
 from clusterproof.checker.render.escape import file_stem, numbered
 from clusterproof.checker.render.itf import file_text, write_trace
 from clusterproof.checker.render.phrases import RUN_KIND, length_text, title
@@ -15,27 +18,36 @@ from clusterproof.checker.request.subject import Subject
 from clusterproof.checker.results.trace import ERROR_KIND, Trace
 from clusterproof.checker.search.replay.building import build_run, build_trace
 from clusterproof.checker.search.replay.exceptions import RaisingRun
-from clusterproof.checker.search.shared.breadth_first import Path as Execution
 from clusterproof.runtime.compiled import Compiled
+from clusterproof.wording import listed
 
 
-def traces_of(compiled: Compiled, execution: Execution, statuses: Sequence[PropertyStatus]) -> list[Trace]:
-    """The traces of an execution. That of a broken property ends with the step that breaks it."""
-    ends = (each.found for each in statuses if each.state == "reached" and each.at == len(execution.steps))
-    return (
-        [*_failures(compiled, execution, statuses)]
-        or [build_trace(compiled, found) for found in ends if found]
-        or [build_run(compiled, execution)]
-    )
+def traces_of(compiled: Compiled, visits: Sequence[Visit], statuses: Sequence[PropertyStatus]) -> list[Trace]:
+    """The traces of an execution, the shortest first. The last one has all steps, and may repeat another."""
+    failed = sorted((each for each in statuses if each.found and each.state in FAILED), key=lambda each: each.at)
+    return [*(_trace_of(compiled, each) for each in failed), whole_trace(compiled, visits, statuses)]
 
 
-def _failures(compiled: Compiled, execution: Execution, statuses: Sequence[PropertyStatus]) -> Iterator[Trace]:
-    for each in statuses:
-        if each.state == "broken" and each.found:
-            yield build_trace(compiled, each.found)
-    for name in dict.fromkeys(each.instance.prop.name for each in statuses if each.state == "error"):
-        raising = RaisingRun(compiled, name)
-        yield raising.trace(raising.find(execution.steps))
+def deciding_end(visits: Sequence[Visit], statuses: Sequence[PropertyStatus]) -> PropertyStatus | None:
+    """A failure that needs all steps of an execution. If nothing has failed, a goal that its last step reaches."""
+    decided = [each for each in statuses if each.state in FAILED] or statuses
+    return next((each for each in decided if each.found and len(each.found.path.rows) == len(visits)), None)
+
+
+def whole_trace(compiled: Compiled, visits: Sequence[Visit], statuses: Sequence[PropertyStatus]) -> Trace:
+    """The trace with all steps of an execution. It names what they have broken on the way."""
+    if status := deciding_end(visits, statuses):
+        return _trace_of(compiled, status)
+    run = build_run(compiled, path_of(visits), waits_in(visits, compiled), is_replayed=False)
+    return evolve(run, says=listed(dict.fromkeys(e.instance.prop.name for e in statuses if e.state in FAILED)))
+
+
+def _trace_of(compiled: Compiled, status: PropertyStatus) -> Trace:
+    found = status.found
+    assert found is not None
+    if status.state == "error":
+        return RaisingRun(compiled, status.instance.prop.name).trace(found.path, found.waits)
+    return build_trace(compiled, found)
 
 
 def saved(trace: Trace, subject: Subject, directory: Path) -> dict[str, str]:

@@ -2,24 +2,23 @@
 
 from __future__ import annotations
 
-from bisect import bisect_left
 from collections.abc import Sequence
 from pathlib import Path
 from typing import Any
 
-from attrs import evolve, field
+from attrs import field
 
 from clusterproof.checker.cli.explorer.property_status import PropertyStatus, StatusMonitor
 from clusterproof.checker.cli.explorer.running import kind_of
-from clusterproof.checker.cli.explorer.saving import saved, traces_of
-from clusterproof.checker.cli.explorer.visits import Choices, Visit, Visits, path_of
+from clusterproof.checker.cli.explorer.saving import deciding_end, saved, traces_of, whole_trace
+from clusterproof.checker.cli.explorer.visits import Choices, NoSuchStep, Visit, Visits
 from clusterproof.checker.render.html.page import picture_json, story_frames
 from clusterproof.checker.render.layouts import trace_layout
 from clusterproof.checker.reports.files.trace_story import is_cluster
 from clusterproof.checker.request.subject import Subject
-from clusterproof.checker.search.replay.building import build_run, build_trace, shown_steps, trace_step
+from clusterproof.checker.search.replay.building import trace_step
 from clusterproof.checker.search.shared.answers import has_clock
-from clusterproof.checker.search.shared.monitor import NO_DEADLOCK
+from clusterproof.checker.search.shared.monitor import LIVENESS, NO_DEADLOCK
 from clusterproof.data_classes import define
 from clusterproof.runtime.compiled import Compiled
 from clusterproof.runtime.instances import PropertyInstance, Step, text_of
@@ -47,43 +46,53 @@ class Session:
         self.visits = Visits(compiled)
         self.monitor = StatusMonitor(self.visits.memo, properties)
 
-    def view(self, choices: Choices, at: int) -> dict[str, Any]:
-        """The story of some choices, with the possible steps and the properties after `at` of them.
+    def view(self, choices: Choices, at: int | None = None) -> dict[str, Any]:
+        """The story of some choices, with the possible steps and the properties after the step `at`, or the last one.
 
         Raises NoSuchStep.
         """
         frames = self.visits.frames(choices)
         visits = self.visits.along(choices)
-        so_far = visits[: at + 1]
+        places = {visit.number: place for place, visit in enumerate(visits)}
+        at = visits[-1].number if at is None else at
+        if at not in places:
+            raise NoSuchStep(f"this address has no step {at}")
+        so_far = visits[: places[at] + 1]
         if self._drawn[0] != choices:
             self._drawn = choices, self._picture(visits)
-        steps = so_far[-1].steps
+        steps, statuses = so_far[-1].steps, self.monitor.of(so_far, visits[len(so_far) :])
         return {
             "choices": choices,
             "at": at,
+            "so_far": choices[: len(so_far)],
             "starts": len(self.visits.starts),
             "has_clock": has_clock(self.visits.compiled),
-            "frames": [*story_frames(tuple(frames))],
+            "frames": [*story_frames(tuple(frames[place] for place in places.values()))],
             "steps": [self._offered(number, step, so_far[-1]) for number, step in enumerate(steps.steps)],
             "exhausted": steps.exhausted,
-            "properties": [_status_json(one) for one in self.monitor.of(so_far, visits[at + 1 :])],
+            "raised": str(so_far[-1].raised or ""),
+            "properties": [*map(_status_json, statuses)],
+            "causes": self._causes(so_far[-1], statuses),
             "picture": self._drawn[1],
         }
 
     def _picture(self, visits: Sequence[Visit]) -> dict[str, Any] | None:
         """The picture of the execution, with the property that its last step breaks. A cluster has one only then."""
-        compiled, path = self.visits.compiled, path_of(visits)
-        broken = (each for each in self.monitor.of(visits) if each.state == "broken" and each.at == len(path.steps))
-        found = next((each.found for each in broken), None)
-        if found is None and is_cluster(compiled.system):
+        compiled, statuses = self.visits.compiled, self.monitor.of(visits)
+        if is_cluster(compiled.system) and deciding_end(visits, statuses) is None:
             return None
-        trace = build_trace(compiled, found) if found else build_run(compiled, path, is_replayed=False)
-        layout = trace_layout(trace)
-        shown = shown_steps(compiled, path.steps, found.loop_from if found else None)
-        if len(layout.rows) == len(shown) + 1:  # the page has frames for the steps of the clock, too
-            rows = [layout.rows[bisect_left([0, *shown], number)] for number in range(len(visits))]
-            layout = evolve(layout, rows=rows)
-        return picture_json(layout)
+        return picture_json(trace_layout(whole_trace(compiled, visits, statuses)))
+
+    def _causes(self, visit: Visit, statuses: Sequence[PropertyStatus]) -> list[tuple[str, str]]:
+        """The reasons why a cluster has hung that still hold, each with the name of its pod."""
+        compiled = self.visits.compiled
+        hung = {e.found.path.rows[-1] for e in statuses if e.found and e.instance.prop.kind in LIVENESS}
+        if not (hung and is_cluster(compiled.system)):
+            return []
+        from clusterproof.checker.search.outages.waiting import causes_in  # loads the model
+
+        known = {each for row in hung for each in causes_in(compiled.schema.state(row))}
+        return [each for each in causes_in(compiled.schema.state(visit.row)) if each in known]
 
     def _offered(self, number: int, step: Step, visit: Visit) -> dict[str, Any]:
         """A possible step, as the page groups and shows it."""
@@ -112,8 +121,9 @@ class Session:
     def save(self, choices: Choices) -> list[dict[str, str]]:
         """Write the traces of an execution, and say how to use them. Raises OSError and ReplayError."""
         visits = self.visits.along(choices)
-        traces = traces_of(self.visits.compiled, path_of(visits), self.monitor.of(visits))
-        return [saved(each, self.subject, self.directory) for each in traces]
+        traces = traces_of(self.visits.compiled, visits, self.monitor.of(visits))
+        files = (saved(each, self.subject, self.directory) for each in traces)
+        return [*{each["path"]: each for each in files}.values()]
 
 
 def _status_json(one: PropertyStatus) -> dict[str, Any]:
@@ -125,5 +135,5 @@ def _status_json(one: PropertyStatus) -> dict[str, Any]:
         "says": one.says,
         "blamed": one.blamed,
         "at": one.at,
-        "saved": one.found is not None,
+        "is_decided": one.found is not None,
     }

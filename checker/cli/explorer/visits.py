@@ -21,6 +21,7 @@ from clusterproof.checker.search.shared.answers import has_clock
 from clusterproof.checker.search.shared.breadth_first import Path
 from clusterproof.checker.search.shared.memo import Memo, remember
 from clusterproof.data_classes import define
+from clusterproof.errors import UserCodeError
 from clusterproof.runtime.compiled import Compiled
 from clusterproof.runtime.instances import Step, Steps
 from clusterproof.wording import counted
@@ -43,6 +44,12 @@ class Visit:
     steps: Steps
     """The steps that are possible here."""
     damage: Damage
+    number: int
+    """The number of that step, as in a trace."""
+    is_numbered: bool = True
+    """False after a wait that an opened trace shows only as the time of the next step, whose number it shares."""
+    raised: UserCodeError | None = None
+    """The exception that a step raises here. As in a check, the run cannot go on then."""
     frame: Frame | None = None
 
 
@@ -76,20 +83,27 @@ class Visits:
     def _first(self, choice: int) -> Visit:
         if not 0 <= choice < len(self.starts):
             raise NoSuchStep(f"there is no start {choice + 1}: the system has {counted(len(self.starts), 'start')}")
-        row = self.starts[choice]
-        steps = self.compiled.steps(row)
-        damage = Damage(row=row, possible=frozenset(map(name_of, steps.steps)))
-        return Visit(row=row, step=None, steps=steps, damage=damage)
+        return self._visit(self.starts[choice], None)
 
     def _next(self, choices: Choices) -> Visit:
         before, choice = self._known[choices[:-1]], choices[-1]
         found = pause(self.compiled, before.row, -choice) if choice < 0 else before.steps.steps[choice : choice + 1]
         if not found:
             raise NoSuchStep(f"step {len(choices) - 1} of this address is not possible in this system")
-        (step,) = found
-        steps = self.compiled.steps(step.row)
+        return self._visit(found[0].row, (before, found[0]))
+
+    def _visit(self, row: str, came: tuple[Visit, Step] | None) -> Visit:
+        try:
+            steps, raised = self.compiled.steps(row), None
+        except UserCodeError as error:
+            steps, raised = Steps([], 0, ()), error
+        if came is None:
+            damage = Damage(row=row, possible=frozenset(map(name_of, steps.steps)))
+            return Visit(row=row, step=None, steps=steps, damage=damage, number=0, raised=raised)
+        before, step = came
         damage = before.damage.after(step, steps.steps, self.compiled.schema.slots)
-        return Visit(row=step.row, step=step, steps=steps, damage=damage)
+        number = before.number + 1 if before.is_numbered else before.number
+        return Visit(row=row, step=step, steps=steps, damage=damage, number=number, raised=raised)
 
     def frames(self, choices: Choices) -> list[Frame]:
         """A frame for each state along the choices."""
@@ -125,6 +139,12 @@ class Visits:
             ]
         run = ClusterRun(Run(compiled=self.compiled, steps=path.steps, rows=path.rows, shown=range(len(visits))))
         return [None if visit.frame else run.picture(number) for number, visit in enumerate(visits)]
+
+
+def waits_in(visits: Sequence[Visit], compiled: Compiled) -> tuple[int, ...]:
+    """The `Counterexample.waits` of the execution that visits these states."""
+    numbered = ((at, each.step) for at, each in enumerate(visits) if each.is_numbered)
+    return tuple(at for at, step in numbered if step is not None and step.instance is compiled.clock)
 
 
 def path_of(visits: Sequence[Visit]) -> Path:

@@ -6,7 +6,7 @@ const status = element("p", { class: "status", role: "status" });
 const tools = element("div", { class: "tools" });
 const offered = element("div", { class: "pane offered", tabindex: 0, role: "group", "aria-label": "Possible steps" });
 const properties = element("section", { class: "properties", tabindex: -1, "aria-label": "Properties" });
-const told = new StoryView({ onmove: (step) => go(view.choices, step), menu: faultsOf, tools, beside: offered });
+const told = new StoryView({ onmove: (step) => go(view.choices, step), menu: (name) => [causesOf(name), faultsOf(name)], tools, beside: offered });
 
 /** The answer that is shown, and one that a control has received and is about to go to. */
 let view = null, answered = null;
@@ -52,18 +52,18 @@ function load(choices, at, onanswer) {
 // ---------------------------------------------------------------- the address
 // It holds all choices and the step that is shown, so that "back", "reload" and bookmarks work.
 
-/** Shows a step of some choices. Only other choices add to the history, so that "back" undoes an action. */
-function go(choices, at = choices.length - 1) {
+/** Shows a step of some choices, by default the last. Only other choices add to the history, so that "back" undoes an action. */
+function go(choices, at) {
   load(choices, at, (found) => {
     if (!found) return view && told.show(view.at);  // the story may be ahead of the server
-    history[same(choices, view?.choices) ? "replaceState" : "pushState"](null, "", `#${choices.join(".")}@${at}`);
+    history[same(choices, view?.choices) ? "replaceState" : "pushState"](null, "", `#${choices.join(".")}@${found.at}`);
     show(found);
   });
 }
 
 function followAddress() {
   const [numbers, at] = location.hash.slice(1).split("@"), choices = numbers ? numbers.split(".").map(Number) : [0];
-  load(choices, at === undefined ? choices.length - 1 : Number(at), (found) => (found ? show(found) : showWrongAddress()));
+  load(choices, at === undefined ? at : Number(at), (found) => (found ? show(found) : showWrongAddress()));
 }
 
 // ---------------------------------------------------------------- the page

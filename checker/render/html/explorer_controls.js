@@ -4,7 +4,6 @@
 const KINDS = { repair: "Repairs", next: "What happens next", fault: "What if this fails now?", user: "What the user can do" };
 const saves = element("section", { class: "saved", "aria-live": "polite" });
 
-const soFar = () => view.choices.slice(0, view.at + 1);
 const stepsOf = (kind) => view.steps.filter((step) => step.kind === kind);
 
 // ---------------------------------------------------------------- possible steps
@@ -21,7 +20,7 @@ function keyOf(step) {
 function stepButton(step, place, label) {
   return element("button", {
     type: "button", class: step.kind === "fault" && "struck", title: step.doc, "data-key": `${place} ${keyOf(step)}`,
-    onclick: () => go([...soFar(), step.number]),
+    onclick: () => go([...view.so_far, step.number]),
   }, label);
 }
 
@@ -41,9 +40,12 @@ function offers() {
   return [
     view.exhausted.length && element("p", { class: "note" }, `The model has no more names for new objects (${view.exhausted.join(", ")}), so some steps are missing.`),
     ...Object.keys(KINDS).filter((kind) => stepsOf(kind).length).map(stepGroup),
-    !view.steps.length && element("p", null, "Nothing more can happen."),
+    !view.steps.length && element("p", null, view.raised ? `The run ends here, because ${view.raised}` : "Nothing more can happen."),
   ].filter(Boolean);
 }
+
+/** Why a pod hangs, for its card. */
+const causesOf = (name) => view.causes.filter(([pod]) => namesOf(pod).includes(name)).map(([, cause]) => element("p", { class: "cause" }, breakable(cause)));
 
 /** The steps that concern one thing of the picture, for its card: the repairs, and a menu of faults and commands. */
 function faultsOf(name) {
@@ -61,22 +63,28 @@ function faultsOf(name) {
 
 /** Let the server take several steps. Its note says why it has taken none, or too few. */
 async function runOn(question, limit) {
-  const found = await ask(question, { choices: soFar(), ...limit });
+  const found = await ask(question, { choices: view.so_far, ...limit });
   if (!found) return;
   status.textContent = found.note;
-  if (found.choices.length > view.at + 1) go((answered = found).choices);
+  if (found.choices.length > view.so_far.length) go((answered = found).choices);
 }
 
 /** Save all steps of the list, whichever of them is shown. */
 async function save() {
   const answer = await ask("/save", { choices: view.choices });
   if (!answer) return;
-  const told = (trace) => [
-    element("h2", null, `Saved as ${trace.path}`), element("p", null, trace.title), copyable(trace.replay), trace.pin && copyable(trace.pin),
-  ].filter(Boolean);
-  const [first, ...others] = answer.traces;
+  const told = (trace, what = "Saved") => [
+    element("h2", null, `${what} as ${trace.path}`), element("p", null, trace.title), copyable(trace.replay), trace.pin && copyable(trace.pin),
+  ];
+  const [first, ...others] = answer.traces, whole = others.pop();
   const more = others.length === 1 ? "1 more broken property has a trace" : `${others.length} more broken properties have traces`;
-  saves.replaceChildren(...told(first), others.length ? element("details", null, element("summary", null, more), others.map(told)) : "");
+  const onclick = () => {
+    saves.replaceChildren();
+    tools.querySelector("[data-key=save]").focus();
+  };
+  saves.replaceChildren(element("div", null, told(first),
+    others.length > 0 && element("details", null, element("summary", null, more), others.map((each) => told(each))),
+    whole && told(whole, "The whole run is saved")), element("button", { type: "button", onclick }, "Close"));
 }
 
 function startField() {
@@ -93,7 +101,7 @@ function runButtons() {
     button("run", "Let it run", "Take steps until nothing happens by itself", () => runOn("/run", { until: "rest" })),
     button("react", "Let it react", "Take steps until time has to pass", () => runOn("/run", { until: "time" })),
     view.has_clock && button("wait", "Let 10 minutes pass", "Take all steps of the next 10 minutes; faults last", () => runOn("/wait", { seconds: 600 })),
-    time && button("timer", `Let ${time.action}`, "Go to the next timer; nothing else happens until then", () => go([...soFar(), time.number])),
+    time && button("timer", `Let ${time.action}`, "Go to the next timer; nothing else happens until then", () => go([...view.so_far, time.number])),
     button("save", "Save as a trace", "Write the run, with what it has broken, for clusterproof replay and pin", save),
     view.starts > 1 && startField());
 }

@@ -111,7 +111,7 @@ class Recording:
 
     def _add(self, step: Instance | None, seconds: int, c: Cluster) -> None:
         names = dict(self._names(c))
-        pods = {name: PodCell(status=_status(c, p), node=c.pods[p].node or "") for p, name in names.items()}
+        pods = {name: PodCell(status=status_of(c, p), node=c.pods[p].node or "") for p, name in names.items()}
         if self.snapshots:
             pods |= self._out_of_step(step, c, names)
         self._last_names |= names
@@ -127,7 +127,7 @@ class Recording:
             if p not in names and runs(c, p):
                 lane = f"old {name}" if name in names.values() else name
                 yield lane, PodCell(status=PodStatus.LEFT_RUNNING, node=c.containers[p].node or "")
-            elif p in names and p not in c.containers and _status(c, p) is PodStatus.STARTING:
+            elif p in names and p not in c.containers and status_of(c, p) is PodStatus.STARTING:
                 is_removed = step is not None and step.is_own and p in before.state.containers
                 if is_removed or (p in before.names and name in before.having(PodStatus.STOPPED)):
                     yield name, PodCell(status=PodStatus.STOPPED, node=c.pods[p].node or "")
@@ -153,7 +153,7 @@ def _short_names(pods: Sequence[PodId]) -> dict[PodId, str]:
     return short if is_long and is_clear else whole
 
 
-def _status(c: Cluster, p: PodId) -> PodStatus:
+def status_of(c: Cluster, p: PodId) -> PodStatus:
     pod = c.pods[p]
     if pod.node is None:
         return PodStatus.PENDING

@@ -7,9 +7,9 @@ from collections.abc import Collection, Iterable, Iterator, Sequence
 
 import attrs
 
-from clusterproof.checker.results.outage import Moment, PodStatus
+from clusterproof.checker.results.outage import Moment, PodCell, PodStatus
 from clusterproof.checker.search.outages.involved import quota_holders
-from clusterproof.checker.search.outages.snapshots import Snapshot
+from clusterproof.checker.search.outages.snapshots import Snapshot, status_of
 from clusterproof.models.kubernetes.components import (
     apiserver,
     daemonset_controller,
@@ -23,7 +23,7 @@ from clusterproof.models.kubernetes.explain.diagnosis.drains import drains_block
 from clusterproof.models.kubernetes.explain.diagnosis.waits import pods_without_dependencies
 from clusterproof.models.kubernetes.explain.diagnosis.workloads import workload_of
 from clusterproof.models.kubernetes.state import Cluster
-from clusterproof.models.kubernetes.state.names import DaemonSetId, DeploymentId, PodId, StatefulSetId
+from clusterproof.models.kubernetes.state.names import DaemonSetId, DeploymentId, PodId, StatefulSetId, pod_name
 from clusterproof.wording import limited
 
 MAX_CAUSES = 3
@@ -63,6 +63,14 @@ def for_ever(
             cause = f"the same as for {first[cause]}"
         pods.append(attrs.evolve(cell, cause=cause))
     return attrs.evolve(moment, pods=tuple(pods), cause=texts.get(None, ""), is_for_ever=True)
+
+
+def causes_in(c: Cluster) -> list[tuple[str, str]]:
+    """The causes in a state that does not recover, each with the name of its pod; empty if it is about none."""
+    names = {p: pod_name(p) for p in c.pods}
+    cells = {name: PodCell(status=status_of(c, p)) for p, name in names.items()}
+    now = Snapshot(step=None, seconds=0, state=c, names=names, pods=cells, is_down=True)
+    return [*dict.fromkeys((name or "", text) for name, text in _causes(now))]
 
 
 def _with_lane_names(sentence: str, now: Snapshot) -> str:

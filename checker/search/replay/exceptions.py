@@ -117,9 +117,9 @@ class RaisingRun:
             return error
         raise ReplayError("the steps are possible, but nothing raises an exception after them")
 
-    def trace(self, path: Path) -> Trace:
+    def trace(self, path: Path, waits: tuple[int, ...] = ()) -> Trace:
         """The trace of a path, which is named by the line of its exception. Raises ReplayError."""
-        trace = build_run(self._compiled, path)
+        trace = build_run(self._compiled, path, waits)
         error = self.error_after(path)
         when = f"after step {len(trace.steps)}" if trace.steps else "at the start"
         label = ", ".join(self._compiled.evaluator.recorder.labels)

@@ -8,7 +8,7 @@ from typing import Any
 from clusterproof.checker.results.trace import ERROR_KIND, Trace
 from clusterproof.checker.search.replay.building import RUN, shown_steps
 from clusterproof.checker.search.replay.pinned import properties_named
-from clusterproof.checker.search.replay.replay import replay_steps, start_of, steps_named
+from clusterproof.checker.search.replay.replay import replay_steps, start_of, steps_named, waits_of
 from clusterproof.checker.search.shared.answers import Counterexample
 from clusterproof.checker.search.shared.breadth_first import Path, StepName
 from clusterproof.data_classes import frozen
@@ -45,6 +45,5 @@ def run_of(compiled: Compiled, run: Mapping[str, Any]) -> Run:
     """The run of a trace. Raises ReplayError if it does not replay."""
     steps = steps_named(compiled, run["steps"])
     rows = replay_steps(compiled, start_of(compiled, run), steps)
-    return Run(
-        compiled=compiled, steps=steps, rows=rows, shown=[0, *shown_steps(compiled, steps, run.get("loop_from"))]
-    )
+    shown = shown_steps(compiled, steps, (run.get("loop_from"), *waits_of(run)))
+    return Run(compiled=compiled, steps=steps, rows=rows, shown=[0, *shown])

@@ -49,6 +49,8 @@ class Counterexample:
     """The enabled instances that the loop never takes."""
     shortest: bool = False
     """Whether a breadth-first search has found it. Only for a liveness property may a shorter one exist then."""
+    waits: tuple[int, ...] = ()
+    """The steps of the clock, counted from 1, that its trace shows, because the explorer has given them numbers."""
 
 
 @frozen(kw_only=True)

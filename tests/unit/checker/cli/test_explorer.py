@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 import json
+import os
 import re
 import signal
 import subprocess
@@ -17,15 +18,34 @@ from typing import Any
 import pytest
 from support.kubernetes import builder
 
-from clusterproof.checker.answering.resolving import expanded, resolve
+from clusterproof.checker import work_clock
 from clusterproof.checker.cli.arguments import parse
 from clusterproof.checker.cli.explorer.command import TOKEN, Explorer
 from clusterproof.checker.cli.explorer.session import Session
-from clusterproof.checker.cli.explorer.start import start_of, with_choices
+from clusterproof.checker.cli.explorer.start import start_of
 from clusterproof.checker.cli.local_server import HOST
-from clusterproof.checker.request.request import Request
 
 CLUSTER = builder.app("web", builder.NO_PROBE)
+COUNTER = """
+from limit import MOST
+from clusterproof import Claims, Component, System, always, claim, state
+
+@state
+class Counter:
+    n: int = 0
+
+clerk = Component("clerk")
+
+@clerk.action
+def add(s: Counter) -> None:
+    s.n += 1
+
+@always
+def small(s: Counter) -> Claims:
+    yield claim(s.n <= MOST, "the number is small")
+
+system = System(Counter(), components=[clerk], properties=[small])
+"""
 
 
 class Page:
@@ -57,9 +77,11 @@ class Page:
 
 
 @contextmanager
-def page(request: Request, directory: Path) -> Iterator[Page]:
+def page(*words: str) -> Iterator[Page]:
     """Serve a system on a free port of this machine while the test runs."""
-    session = Session(subject=resolve(with_choices(expanded(request))), directory=directory)
+    options = parse(["explorer", *words])
+    options.began = work_clock.now()
+    session = Session(subject=start_of(options).subject, directory=Path("traces"))
     with Explorer(session=session, command="", port=0) as server:
         thread = Thread(target=server.serve_forever, kwargs={"poll_interval": 0.01})
         thread.start()
@@ -74,15 +96,14 @@ def page(request: Request, directory: Path) -> Iterator[Page]:
 def cluster(here: Path) -> Iterator[Page]:
     """Serve a cluster of two workers."""
     (here / "web.yaml").write_text(CLUSTER)
-    settings = {"workers": "2", "control_plane": "managed"}
-    with page(Request(target="", manifests=("web.yaml",), settings=settings), here / "traces") as served:
+    with page("-f", "web.yaml", "--workers", "2") as served:
         yield served
 
 
 @pytest.fixture
 def cars(bridge: Path) -> Iterator[Page]:
     """Serve a specification that is not a cluster."""
-    with page(Request(target="bridge.py:system"), bridge.parent / "traces") as served:
+    with page(f"{bridge.name}:system") as served:
         yield served
 
 
@@ -106,7 +127,7 @@ def test_what_if_this_worker_fails_now(cluster: Page, command: Callable[..., Any
     assert later["frames"][-1]["seconds"] == 360
     assert [one["state"] for one in later["properties"] if one["name"] == "service-available"] == ["broken"]
 
-    (saved,) = cluster.ask("/save", choices=later["choices"])["traces"]
+    saved, _whole = cluster.ask("/save", choices=later["choices"])["traces"]
     assert "replayed: " in command(*saved["replay"].split()[1:]).out
     assert command(*saved["pin"].split()[1:]).code == 0
     assert "assert_fixed" in Path("tests/test_service_available_service_web.py").read_text()
@@ -167,12 +188,35 @@ def test_any_specification_can_be_explored(cars: Page) -> None:
     assert states == {
         "one-at-a-time": ("broken", 2),
         "full": ("reached", 2),
-        "calm": ("broken", 2),  # leaving has no fairness
+        "calm": ("broken", 1),  # leaving has no fairness
         "cars-are-counted": ("holds", 0),
     }
     assert view["frames"][2]["state"] == {"crossing[c1]": True}
     before = cars.ask("/view", choices=choices, at=1)["properties"]
     assert {one["name"]: one["state"] for one in before}["one-at-a-time"] == "breaks later"
+
+
+@pytest.mark.usefixtures("here")
+@pytest.mark.parametrize(
+    ("words", "file"),
+    [
+        (["counter.py"], "counter.py"),
+        (["counter.py"], "limit.py"),
+        pytest.param(["-f", "."], "web.yaml", marks=pytest.mark.slow),
+        pytest.param(["clusterproof.yaml"], "clusterproof.yaml", marks=pytest.mark.slow),
+    ],
+)
+def test_an_edit_is_noticed(words: list[str], file: str) -> None:
+    """Nothing is shown or saved once a file of the system has changed, and a saved trace is no such change."""
+    files = {"limit.py": "MOST = 1", "counter.py": COUNTER, "web.yaml": CLUSTER}
+    for name, text in {file: "manifests: [web.yaml]", **files}.items():
+        Path(name).write_text(text)
+    with page(*words) as served:
+        assert [served.ask(path, choices=[0])["status"] for path in ("/save", "/view")] == [200, 200]
+        os.utime(file, (0, 0))
+
+        errors = {served.ask(path, choices=[0])["error"] for path in ("/save", "/view")}
+    assert errors == {f"{file} has changed: start clusterproof explorer again"}
 
 
 def test_only_the_own_page_is_answered(cars: Page) -> None:
@@ -192,6 +236,7 @@ def test_only_the_own_page_is_answered(cars: Page) -> None:
         ("/view", {"choices": [-1], "at": 0}, "there is no start 0: the system has 1 start"),
         ("/wait", {"choices": [0], "seconds": 0}, "seconds should be a number from 1 to 86400"),
         ("/view", {"choices": [0], "at": 7}, "this address has no step 7"),
+        ("/view", {"choices": [0], "at": None}, "the step after @ should be a number"),
         ("/view", {"choices": ["0"], "at": 0}, "the steps of an address should be whole numbers"),
         ("/view", {"choices": [], "at": 0}, "an address should have from 1 to 5000 numbers"),
         ("/run", {"choices": [0], "until": "ever"}, "until should be time or rest"),

@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 import json
+import re
 from collections.abc import Callable
 from pathlib import Path
 from typing import Any
@@ -14,6 +15,7 @@ from clusterproof.checker.cli.arguments import parse
 from clusterproof.checker.cli.explorer.running import Runner
 from clusterproof.checker.cli.explorer.session import Session
 from clusterproof.checker.cli.explorer.start import start_of
+from clusterproof.checker.k8s.events.catalogue import CHECKED_EVENTS, EVENTS_OF_ALL
 from clusterproof.models.kubernetes.components.faults import FAULTS
 
 Command = Callable[..., Any]
@@ -106,7 +108,7 @@ class User:
     @property
     def view(self) -> dict[str, Any]:
         """What the page shows after the last step."""
-        return self.session.view(self.choices, len(self.choices) - 1)
+        return self.session.view(self.choices)
 
     def take(self, action: str, *arguments: str) -> User:
         """Take the first possible step of an action with these arguments."""
@@ -152,6 +154,57 @@ def used(command: Command, line: str) -> Any:
     done = command(*line.split()[1:])
     assert done.code == 0, done.err
     return done
+
+
+# ---------------------------------------------------------------- events
+
+
+def disruptions(*words: str) -> set[str]:
+    """Return the faults and commands that the first page offers, with the workloads of rollouts."""
+    steps = (each for each in User(*words).view["steps"] if each["kind"] in ("fault", "user"))
+    return {" ".join([e["action"], *e["arguments"]]) if e["action"] == "rollout" else e["action"] for e in steps}
+
+
+@pytest.mark.slow
+def test_every_event_of_prove_is_offered(here: Path) -> None:
+    """Each start of the catalogue is a choice, and the option or a check file selects among them."""
+    (here / "two.yaml").write_text(builder.as_text(builder.workload("web"), builder.workload("api")))
+    (here / "clusterproof.yaml").write_text("manifests: [two.yaml]\nevents: [rollout]")
+    rollouts = {"rollout web", "rollout api"}
+    starts = {start for name in EVENTS_OF_ALL for start in CHECKED_EVENTS[name].starts}
+
+    assert disruptions("-f", "two.yaml") == starts - {"rollout"} | rollouts
+    assert disruptions("clusterproof.yaml") == rollouts
+    assert disruptions("-f", "two.yaml", "--event=drain", "--fault=partition-node") == {"drain", "partition-node"}
+    assert disruptions("-f", "two.yaml", "--event=zone-lost", "--zones=3") == {"crash-zone"}
+
+
+@pytest.mark.slow
+@pytest.mark.parametrize(
+    ("words", "error"),
+    [
+        (("hello-server", "--event=nonsense"), "there is no event 'nonsense'"),
+        (("hello-server", "--event=zone-lost"), "zone-lost needs workers in several zones"),
+        (("philosophers", "--event=rollout"), "only a cluster has events"),
+    ],
+)
+def test_an_event_that_cannot_happen_is_refused(words: tuple[str, ...], error: str, command: Command) -> None:
+    """The command says why in one line, and serves no page without choices."""
+    done = command("explorer", *words)
+
+    assert (done.code, error in done.err) == (2, True)
+
+
+@pytest.mark.slow
+@pytest.mark.usefixtures("here")
+def test_a_drained_worker_waits_for_the_user() -> None:
+    """It stays cordoned, and a new pod that has the name of an evicted one says so."""
+    user = User("hello-server").take("drain", "multinode-nodeport-worker")
+    user.let()
+
+    pods = (pod for each in user.view["frames"] for one in each["state"].values() for pod in one.get("pods", ()))
+    assert {pod["name"] for pod in pods if "note" in pod} == {"hello-server-a", "hello-server-b"}
+    assert user.repairs() == ["return_node"]
 
 
 # ---------------------------------------------------------------- faults and time
@@ -231,9 +284,43 @@ def test_exactly_the_wanted_time_passes(pump: User, command: Command) -> None:
     pump.let(60)
     assert pump.story()[2:] == [(60, "60s pass"), (90, "30s pass"), (90, "ring"), (120, "30s pass")]
 
-    (saved,) = pump.save()
+    saved, whole = pump.save()
     assert "+90s" in used(command, saved["replay"]).out
     used(command, saved["pin"])
+    assert used(command, whole["replay"]).out.startswith("RUN that breaks quiet")
+    assert "pin the trace of a counterexample" in command("pin", whole["path"], "tests", "--target", "pump.py").err
+
+
+def numbered_in(text: str) -> list[tuple[int, str]]:
+    """Return the number and the action of each step of the pump that `replay` has printed."""
+    found = re.findall(r"(?m)^ +(\d+) +\+\d+s .*?\b(stall|log|ring|pass)\b", text)
+    return [(int(number), action) for number, action in found]
+
+
+def test_a_saved_run_has_the_numbers_of_the_page(pump: User, command: Command) -> None:
+    """The waits have numbers in the list, in the sentence and in both files, also when a file is opened again."""
+    pump.let(60)
+    pump.let(60)
+    listed = [(number, re.findall(r"\w+", text)[-1]) for number, (_, text) in enumerate(pump.story(), start=1)]
+    saved, whole = pump.save()
+
+    assert [(each["state"], each["at"]) for each in pump.view["properties"]] == [("broken", 5)]
+    assert numbered_in(used(command, saved["replay"]).out) == listed[:5]
+    assert numbered_in(used(command, whole["replay"]).out) == listed
+    assert User(whole["path"], "--target", "pump.py").story() == pump.story()
+
+
+def test_an_opened_trace_keeps_its_numbers(pump: User, command: Command) -> None:
+    """The wait that a check shows only as a time gets no number, and a further one does."""
+    command("check", "pump.py", "--out", "found")
+    user = User("found/quiet.json", "--target", "pump.py")
+    user.let(10)
+    assert user.story() == [(0, "stall"), (90, "ring"), (90, "log"), (100, "10s pass")]
+    assert user.view["properties"][0]["at"] == 2
+    assert user.session.view(user.choices, 1)["so_far"] == user.choices[:2]
+
+    *_, whole = user.save()
+    assert numbered_in(used(command, whole["replay"]).out) == [(1, "stall"), (2, "ring"), (3, "log"), (4, "pass")]
 
 
 def test_a_pause_skips_neither_a_timer_nor_an_urgent_step(pump: User) -> None:
@@ -252,9 +339,10 @@ def test_a_pause_skips_neither_a_timer_nor_an_urgent_step(pump: User) -> None:
 def test_each_broken_property_gets_a_trace(command: Command) -> None:
     """A safety and a liveness failure of one run can be replayed and pinned, and neither is called shortest."""
     user = User("bridge.py:system").take("enter", "c0").take("enter", "c1").take("leave", "c0")
-    saved = user.save()
+    *saved, whole = user.save()
 
-    titles = ["REFUTED one-at-a-time: 2 steps, no fault", "REFUTED calm: 3 steps, no fault"]
+    assert whole["title"] == "RUN that breaks one-at-a-time, calm: 3 steps, no fault"
+    titles = ["REFUTED calm: 1 step, no fault", "REFUTED one-at-a-time: 2 steps, no fault"]
     assert [each["title"] for each in saved] == titles
     for each in saved:
         told = used(command, each["replay"]).out
@@ -297,7 +385,7 @@ def test_one_run_has_one_file() -> None:
 )
 def test_a_run_without_a_violation_says_what_it_is(words: tuple[str, ...], title: str, command: Command) -> None:
     """A witness, an exception and a harmless run replay as such, and are not offered for `pin`."""
-    (saved,) = User(*words).take("enter", "c0").take("enter", "c1").save()
+    saved = User(*words).take("enter", "c0").take("enter", "c1").save()[0]
 
     assert used(command, saved["replay"]).out.startswith(title)
     assert "pin" not in saved

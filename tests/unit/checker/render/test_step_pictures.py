@@ -266,7 +266,7 @@ def test_the_explorer_sees_a_loop() -> None:
     flips = visits.along((0, 0, 0, 0, 0))
     (last,) = monitor.of(flips)
 
-    assert (last.state, last.found.loop_from) == ("broken", 2)
+    assert (last.state, last.at, last.found.loop_from) == ("broken", 3, 1)
     assert monitor.of(flips[:1], flips[1:])[0].state == "breaks later"
     assert monitor.of(flips[:1])[0].state == "true now"
 
