@@ -154,6 +154,7 @@ def _short_names(pods: Sequence[PodId]) -> dict[PodId, str]:
 
 
 def status_of(c: Cluster, p: PodId) -> PodStatus:
+    """How an existing pod is drawn."""
     pod = c.pods[p]
     if pod.node is None:
         return PodStatus.PENDING
