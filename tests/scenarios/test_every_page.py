@@ -80,6 +80,7 @@ WITH_OPTIONS = {
     "known": "prove blocked.yaml --event=drain --baseline=known.json --try-fixes=off",
     "strict": "prove idle.yaml --event=container-crash --strict",
     "random-seed": "explore bank.py:system --examples=5",
+    "random-environments": "explore shop --event=drain --examples=2 --try-fixes=off --database=none",
     "overlaps": "explore web.yaml --overlaps --examples=1 --strict --seed=3",
     "some-errors": "drill -f web.yaml --event=worker-lost --event=rollout --startup=30s --placements=3 --seed=2",
     "weakness": "drill -f blocked.yaml --event=drain --fail-on=breakage",
