@@ -45,6 +45,7 @@ system = System(Account(), components=[withdraw], properties=[never_overdrawn], 
 """
 MENDED = BANK.replace('    await label("pay")\n', "")
 EARNS = "@withdraw.action\ndef earn(account: Account, person: str) -> None:\n    account.balance += 1\n@always"
+PAYS = "@withdraw.fault\ndef pay(account: Account, person: str) -> None:\n    account.balance -= 70"
 Pinned = Callable[[str], None]
 
 
@@ -86,6 +87,14 @@ REFUSED = {
     "a removed process": (MENDED.replace("withdraw", "spend"), "is not an action"),
     "a removed property": (MENDED.replace("never_overdrawn", "solvent"), "no longer has a property"),
     "a label that is off": (BANK.replace("glitch: 2", 'glitch: 2, withdraw.steps["pay"]: 0'), "is not an action"),
+    "a renamed label that is off": (
+        BANK.replace('"pay"', '"give"').replace("glitch: 2", 'glitch: 2, withdraw.steps["give"]: 0'),
+        "is not an action",
+    ),
+    "a label that is now a fault": (
+        MENDED.replace("    account.balance -= 70", PAYS).replace("glitch: 2", "glitch: 2, pay: 2"),
+        "REFUTED never-overdrawn",
+    ),
 }
 
 
