@@ -155,7 +155,8 @@ def test_a_trace_of_a_cluster_may_go_on_with_more_faults(here: Path, command: Ca
     (here / "web.yaml").write_text(CLUSTER)
     lost = ("--fault", "crash-node=1", "--property", "service-available", "--out", "found")
     command("check", "-f", "web.yaml", "--workers", "2", "--try-fixes=off", *lost)
-    options = parse(["explorer", "found/service-available-Service-web.json"])
+    words = ["explorer", "found/service-available-Service-web.json@1", "--fault", "partition-node=1"]
+    options = parse(words)
     options.began = 0.0
     begun = start_of(options)
     session = Session(subject=begun.subject, directory=here)
@@ -163,7 +164,8 @@ def test_a_trace_of_a_cluster_may_go_on_with_more_faults(here: Path, command: Ca
 
     view = session.view(choices, len(choices) - 1)
     assert "broken" in {one["state"] for one in view["properties"]}
-    assert "crash-node" in {step["action"] for step in view["steps"]}
+    assert {"crash-node", "partition-node"} <= {step["action"] for step in view["steps"]}
+    assert begun.command.split()[1:] == words
 
 
 @pytest.mark.slow
