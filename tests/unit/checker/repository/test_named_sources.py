@@ -128,10 +128,11 @@ def test_a_trace_runs_no_command(capsys):
 
 
 def test_a_pipe_is_embedded(monkeypatch):
-    """Only the trace has its text, and `--json` has not."""
+    """Only the trace has its masked text, and `--json` has not."""
     text = as_text(WEB, budget(minAvailable=1))
     monkeypatch.setattr(sys, "stdin", io.TextIOWrapper(io.BytesIO(text.encode())))
     trace = trace_of("-f -")
 
-    assert (has_password(trace), has_password("../result.json")) == (True, False)
+    assert ["masked1" in Path(each).read_text() for each in (trace, "../result.json")] == [True, False]
+    assert not has_password(trace)
     assert main(["replay", trace]) == 0
