@@ -42,4 +42,5 @@ def _fits(masked: str, word: str) -> bool:
 
 def _is_digest(stored: str, text: str) -> bool:
     """Dumps up to 0.11.0 have a digest in the place of a text that nothing read."""
-    return stored == f"withheld-{hashlib.sha256(text.encode(errors='replace')).hexdigest()[:4]}"
+    prefix, _, digest = stored.partition("-")
+    return prefix == "withheld" and digest == hashlib.sha256(text.encode(errors="replace")).hexdigest()[:4]

@@ -26,8 +26,8 @@ MIN_LENGTH_OF_KEYS = 12
 MAX_QUOTED = 150
 """The most that a message keeps of a text that it shortens."""
 
-_DATA = ("data", "stringData")
-_FREE_KEYS = {"annotations", "binaryData", *_DATA}
+SECRET_DATA = ("data", "stringData")
+_FREE_KEYS = {"annotations", "binaryData", *SECRET_DATA}
 """The maps whose keys users choose."""
 _SETTING = re.compile(r"true|false|null|[\d.]{1,3}(m|s|[KMGT]i)", re.IGNORECASE)
 """The values that hide nothing, and that other fields need."""
@@ -75,7 +75,7 @@ class SecretValues:
     def learn(self, resources: Iterable[Resource]) -> None:
         """Remember the values of the Secrets among some objects."""
         for secret in (each for each in resources if each.kind == "Secret"):
-            for section in _DATA:
+            for section in SECRET_DATA:
                 self.add_all(secret.part(section))
             for key in secret.keys("data"):
                 self.add(decoded(secret.text("data", key)) or "")

@@ -16,12 +16,11 @@ from clusterproof.models.kubernetes.manifests.live_objects import LAST_APPLIED
 from clusterproof.models.kubernetes.manifests.masking.read_fields import LABELS, read_fields, without_free_texts
 from clusterproof.models.kubernetes.manifests.masking.texts import WORD, TextMask, is_known
 from clusterproof.models.kubernetes.manifests.names import DATA_KEY
-from clusterproof.models.kubernetes.manifests.secret_values import MASK, SecretValues
+from clusterproof.models.kubernetes.manifests.secret_values import MASK, SECRET_DATA, SecretValues
 
 _NAMES = re.compile(r"apiVersion|kind|name|namespace|key|prefix|mountPath|subPath|\w+Name")
 """The fields that name a kind, an object, a variable, a key or a folder."""
 _MODELLED = {kind for _, kind in READERS}
-_OF_SECRETS = ("data", "stringData")
 
 
 def masked_objects(objects: Sequence[Any], secrets: SecretValues, names: Iterable[str] = ()) -> list[Any]:
@@ -34,11 +33,12 @@ def masked_objects(objects: Sequence[Any], secrets: SecretValues, names: Iterabl
     def mask_of(word: str) -> str:
         return masks.setdefault(word, numbered_mask(len(masks) + 1))
 
-    texts = TextMask(mask_of, {*names, *words_of_names(objects)})
+    reads = [*map(read_fields, objects)]
+    texts = TextMask(mask_of, {*names, *_words_of_names(reads)})
     # A Secret often has the name of its database, or its port. Masks for all copies would only break the scripts.
     shown = {word for each in objects for word in _address_of(each)}
-    values = {each for each in secrets.values if each not in shown and not is_known(each)}
-    return [_masked_object(each, texts, evolve(secrets, values=values)) for each in objects]
+    secrets = evolve(secrets, values={each for each in secrets.values if each not in shown and not is_known(each)})
+    return [_masked_object(each, read, texts, secrets) for each, read in zip(objects, reads, strict=True)]
 
 
 def _address_of(item: Any) -> list[str]:
@@ -59,18 +59,20 @@ def masked_part(value: Any, path: Sequence[str], secrets: SecretValues) -> Any:
 
 def words_of_names(objects: Iterable[Any]) -> set[str]:
     """The words of all names, labels and keys of ConfigMaps. A script may put an object's name together from parts."""
-    found = set[str]()
-    for each in (each for each in objects if isinstance(each, dict)):
-        parts = str(at(each, "metadata", "name")).split("-")
-        found.update(_names(read_fields(each)))
-        found.update("-".join(side) for n in range(len(parts)) for side in (parts[:n], parts[n:]))
-    return found
+    return {*_words_of_names(map(read_fields, objects))}
+
+
+def _words_of_names(reads: Iterable[Any]) -> Iterator[str]:
+    for read in filter(None, reads):
+        parts = str(at(read, "metadata", "name")).split("-")
+        yield from _names(read)
+        yield from ("-".join(side) for n in range(len(parts)) for side in (parts[:n], parts[n:]))
 
 
 def _names(read: Any, field: str = "") -> Iterator[str]:
     if isinstance(read, list):
         yield from (name for each in read for name in _names(each))
-    elif isinstance(read, dict) and field in (*LABELS, *_OF_SECRETS):
+    elif isinstance(read, dict) and field in (*LABELS, *SECRET_DATA):
         yield from WORD.findall(" ".join(f"{key} {each if field in LABELS else ''}" for key, each in read.items()))
     elif isinstance(read, dict):
         yield from (name for key, each in read.items() for name in _names(each, key))
@@ -78,10 +80,9 @@ def _names(read: Any, field: str = "") -> Iterator[str]:
         yield from WORD.findall(read)
 
 
-def _masked_object(item: Any, texts: TextMask, secrets: SecretValues) -> Any:
-    read = read_fields(item) if isinstance(item, dict) else None
+def _masked_object(item: Any, read: Any, texts: TextMask, secrets: SecretValues) -> Any:
     kind = str(at(item, "kind"))
-    keys = {each: _only_keys(item[each]) for each in _OF_SECRETS if each in item} if kind == "Secret" else {}
+    keys = {each: _only_keys(item[each]) for each in SECRET_DATA if each in item} if kind == "Secret" else {}
     masking = _Masking(texts, secrets, may_copy_secrets=kind not in _MODELLED)
     if keys:
         return masking.below(item | dict.fromkeys(keys), read) | keys

@@ -72,8 +72,10 @@ _SPECS_READ: Mapping[str, Parts] = {
 """The parts of custom kinds that are read, besides those that the table of operators names."""
 
 
-def read_fields(item: dict[str, Any]) -> Any:
+def read_fields(item: Any) -> Any:
     """A copy of an object with only the texts that are read whole. The other keys of its maps have None."""
+    if not isinstance(item, dict):
+        return None
     version, kind = str(item.get("apiVersion")), str(item.get("kind"))
     if version == VERSION or kind == "PodMetrics":
         return without_free_texts(item)
