@@ -141,6 +141,16 @@ def test_a_failed_test_ends(no_time_after_failure, search):
     assert stopped_by(result.explorations[-1].cut) is StoppedBy.REFUTATION
 
 
+@pytest.mark.as_shipped
+def test_a_failed_test_ends_soon(monkeypatch):
+    """The random runs go on for half a second after the first finding."""
+    monkeypatch.setattr(searches, "passed", lambda result, *_, **__: result)
+
+    result = explore(dials(stays_low, stays_positive), seed=1, database=None)
+
+    assert result.explorations[-1].cut.endswith("stopped 0.5 seconds after the first refutation")
+
+
 @pytest.mark.parametrize(
     "question", ["events: [worker-lost]", *only_if_full("faults: {crash-node: 1}\nproperties: [replicas-converge]")]
 )
