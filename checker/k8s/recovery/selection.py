@@ -54,13 +54,16 @@ def with_only_workloads(subject: Subject, names: Sequence[str]) -> Subject:
 
 
 def with_only_part(subject: Subject, part: Part) -> Subject:
-    """The subject of one part. Each column of a group belongs to one of them, and the mistakes to the first."""
+    """The subject of one part. The searches of a group share work and one audit, so they stay together.
+
+    The mistakes belong to the first part.
+    """
     plan = EventPlan.of(subject)
     if plan.unplanned:  # it would pass as a part with nothing to check
         return subject
-    sizes = {(group, each.column): len(group.objects) for group in plan.searched for each in group.questions}
-    numbers, part = share_of_part(part, [*sizes.values()], (each.name for each in subject.system.properties))
-    own = {column for number, column in enumerate(sizes) if number in numbers}
-    subject = with_only(subject, lambda group, each: (group, each.column) in own)
+    sizes = [len(group.objects) for group in plan.searched]
+    numbers, part = share_of_part(part, sizes, (each.name for each in subject.system.properties))
+    own = {group for number, group in enumerate(plan.searched) if number in numbers}
+    subject = with_only(subject, lambda group, _: group in own)
     subject = with_only_mistakes(subject, lambda _: part.number == 1)
     return attrs.evolve(subject, part=part, facts=(("part", part.description), *subject.facts))
