@@ -2,6 +2,7 @@
 
 A command defers it from beginning to end, so that it cannot lose the report. Work whose partial result counts, such as
 a search, polls the record. All other long work runs in a block of `immediate_interrupts`, and is dropped.
+A test searches in a block of `raised_interrupts`, so that Ctrl-C ends the test run, and not only the search.
 """
 
 from __future__ import annotations
@@ -92,6 +93,17 @@ def immediate_interrupts() -> Iterator[None]:
                 raise
     else:
         yield
+
+
+@contextmanager
+def raised_interrupts() -> Iterator[None]:
+    """Raise KeyboardInterrupt at the end if Ctrl-C came, even if an inner block has made a partial result of it."""
+    with deferred_interrupts() as received, immediate_interrupts():
+        try:
+            yield
+        finally:
+            if received:
+                raise KeyboardInterrupt
 
 
 @contextmanager

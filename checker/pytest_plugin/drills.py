@@ -8,6 +8,7 @@ from typing import Any
 
 import pytest
 
+from clusterproof.checker.interrupts import raised_interrupts
 from clusterproof.checker.k8s.drill.change.judging import with_weaknesses
 from clusterproof.checker.k8s.drill.model.outcome import Outcome
 from clusterproof.checker.k8s.drill.planning import planned_drill
@@ -38,9 +39,8 @@ class _Drill:
     @cached_property
     def result(self) -> DrillResult:
         """The answers. Ctrl-C ends the tests, and not only the drill."""
-        result = self.plan.run(Runner(cores=cores(), progress=ProgressLine().tasks))
-        if result.is_interrupted:
-            raise KeyboardInterrupt
+        with raised_interrupts():
+            result = self.plan.run(Runner(cores=cores(), progress=ProgressLine().tasks))
         return with_weaknesses(result, self.plan.facts.choice)
 
 

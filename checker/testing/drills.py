@@ -9,6 +9,7 @@ from pathlib import Path
 import attrs
 
 from clusterproof.checker.atomic_files import write_atomically
+from clusterproof.checker.interrupts import raised_interrupts
 from clusterproof.checker.k8s.drill.outcomes.cluster_drill import with_scenes
 from clusterproof.checker.k8s.drill.outcomes.player import Player
 from clusterproof.checker.k8s.drill.planning import planned_drill
@@ -141,9 +142,8 @@ def drill(
 def _passed(plan: DrillPlan, out: FilePath, *, fixes: bool, allow_findings: bool) -> DrillResult:
     """Run the drill. Raises as `drill` does."""
     __tracebackhide__ = True
-    result = plan.run(Runner(), has_fixes=fixes, is_brief=not fixes)
-    if result.is_interrupted:
-        raise KeyboardInterrupt
+    with raised_interrupts():
+        result = plan.run(Runner(), has_fixes=fixes, is_brief=not fixes)
     if not (_without_findings(result) if allow_findings else result).conclusion.passes:
         hint = "" if fixes else "Pass fixes=True to search for the changes that help."
         report = with_python_arguments(Screen(result, hint).text(Terminal(WIDTH)))
