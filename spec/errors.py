@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import sys
 from contextvars import ContextVar
 
 from clusterproof.advice import advice_for
@@ -77,3 +78,13 @@ class UserCodeError(Exception):
         """The class and the text of the exception."""
         self.line = where.removeprefix("\n  at ")
         """Its line, such as "lock.py:23"; empty if unknown."""
+
+
+class JitError(Exception):
+    """Python runs with its JIT, whose optimizer has miscompiled a search. That could also give a wrong proof."""
+
+
+def refuse_jit() -> None:
+    """Raise JitError if the JIT is on. Whatever runs the actions of a system calls this first."""
+    if sys._jit.is_enabled():  # noqa: SLF001  (documented)
+        raise JitError("Python's JIT is on, and can make the answers wrong; set PYTHON_JIT=0")

@@ -102,7 +102,3 @@ class DrillItem(FileItem):
         for fix in result.fixes:
             if any((e.service, e.event) == (self.service, self.event.name) for e in fix.effects):
                 yield f"  fix  {printable(fix.workload)}: {fix.what_to_do}"
-
-    def repr_failure(self, excinfo: pytest.ExceptionInfo[BaseException], style: Any = None) -> Any:
-        """The outage, without a traceback."""
-        return str(excinfo.value) if isinstance(excinfo.value, PropertyFailed) else super().repr_failure(excinfo, style)

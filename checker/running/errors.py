@@ -8,7 +8,7 @@ import traceback
 
 from clusterproof.checker.request.errors import Place, UsageError, one_line
 from clusterproof.checker.search.shared.memory import address_limit, no_memory
-from clusterproof.errors import ImpureError, SpecError, UserCodeError
+from clusterproof.errors import ImpureError, JitError, SpecError, UserCodeError
 from clusterproof.runtime.value_limit import TooManyValuesError
 
 USAGE_ERROR = 2
@@ -39,7 +39,7 @@ def message_and_code(error: BaseException) -> tuple[str, int]:
         return f"impure: {error}", INTERNAL_ERROR
     if isinstance(error, (SpecError, UserCodeError)):
         return f"specification: {error}", USAGE_ERROR if isinstance(error, SpecError) else INTERNAL_ERROR
-    if isinstance(error, (UsageError, *_file_errors())):
+    if isinstance(error, (UsageError, JitError, *_file_errors())):
         return "\n".join([one_line(error), *getattr(error, "__notes__", ())]), USAGE_ERROR
     if isinstance(error, (UnbuiltSystemError, TooManyValuesError)):
         return str(error), UNDETERMINED
