@@ -37,12 +37,6 @@ class SourceAssumption(SpecificAssumption):
     __slots__ = ()
 
 
-class LenientAssumption(SpecificAssumption):
-    """A guess that has replaced another one which would fail the run. The first screen never cuts it."""
-
-    __slots__ = ()
-
-
 class LookupAssumption(SourceAssumption):
     """The assumption that Helm's `lookup` finds nothing. A check shows it only with `-v`."""
 

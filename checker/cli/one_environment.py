@@ -24,6 +24,7 @@ from clusterproof.checker.reports.conclusion.breakage import Breakage
 from clusterproof.checker.reports.conclusion.expected import ExpectedFindings, expected_findings
 from clusterproof.checker.reports.files.destinations import check_destinations
 from clusterproof.checker.reports.report_files import Report
+from clusterproof.checker.reports.repository import is_under_git
 from clusterproof.checker.reports.terminal.progress import ProgressLine
 from clusterproof.checker.request.errors import UsageError
 from clusterproof.checker.request.object_names import objects_called
@@ -43,6 +44,7 @@ if TYPE_CHECKING:
 
 NEEDS_A_CLUSTER = "--workload selects a workload of a cluster, and this is a specification; leave it out"
 NO_CHECKPOINTS = "a cluster has no checkpoints; leave out --checkpoint and --resume, and divide it with --part 1/4"
+FROM_HEAD = "To check only what your uncommitted changes affect, add --from HEAD."
 
 
 @frozen
@@ -65,6 +67,7 @@ class Prover:
     comparison: Comparison | None = None
     found_rows: set[str] = attrs.Factory(set)
     """The names of `--workload` that some environment has had."""
+    _tips: list[str] = attrs.Factory(lambda: [FROM_HEAD])
 
     def report(self, turn: Turn) -> Report:
         """The report on an environment. Raises UsageError, and KeyboardInterrupt before the search."""
@@ -76,6 +79,8 @@ class Prover:
                     check_destinations(options, request)
                 if is_cluster(request) and check.checkpoints:
                     raise UsageError(NO_CHECKPOINTS)
+                if self.comparison is None and request.events and any(map(is_under_git, request.manifests)):
+                    progress.tips = self._tips
                 address = ray_address_of(options, is_cluster=is_cluster(request))
                 prepared = self._prepared(turn, request, progress)
             result, expected = _searched(prepared, check, options, address, progress)

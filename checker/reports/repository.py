@@ -27,6 +27,12 @@ def in_repository(file: str, line: int) -> tuple[str, int]:
     return (path.relative_to(root).as_posix(), line) if is_own else ("", 0)
 
 
+def is_under_git(file: str) -> bool:
+    """Whether a file or folder is in a git repository."""
+    path = Path(file).resolve()
+    return path.exists() and (_root(path) / ".git").exists() and path.is_relative_to(_root(path))
+
+
 def lines_of(file: str, near: Sequence[Path]) -> list[str]:
     """The lines of a file that `in_repository` has named; none if it cannot be read. near: the inputs."""
     for each in (*near, Path()):

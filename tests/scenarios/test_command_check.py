@@ -50,7 +50,7 @@ def test_the_report_says_what_was_checked(capsys: pytest.CaptureFixture[str]) ->
         "this scope, complete up to reductions",
         "assumed       - The cluster is assumed to have nodes of unlimited size",
         "- the scheduler may choose any node",
-        "exit code 0: everything that was checked is PROVED",
+        "exit code 0: passed",
     ):
         assert expected in text
 
@@ -188,7 +188,7 @@ spec:
 @pytest.mark.parametrize(
     ("size", "shown", "verdict"),
     [
-        ((), "Assumed: spare nodes of any size", "PROVED"),
+        ((), "assumed to have nodes of unlimited size", "PROVED"),
         (("--set", "node_cpu=4", "--set", "node_memory=8Gi"), "2 workers of 4 cores and 8 GiB; faults", "REFUTED"),
         (
             ("--set", "node_cpu=6500m", "--set", "node_memory=16Gi"),
@@ -202,7 +202,9 @@ def test_the_size_of_the_nodes_is_shown_and_may_be_set(
 ) -> None:
     """The report shows the size of the nodes, which are large enough for all pods unless somebody says how large."""
     (tmp_path / "web.yaml").write_text(LARGE)
-    ran = run_command(*CHECK, "-f", str(tmp_path / "web.yaml"), *NO_FAULTS, "--property", "replicas-converge", *size)
+    ran = run_command(
+        *CHECK, "-f", str(tmp_path / "web.yaml"), *NO_FAULTS, "--property", "replicas-converge", "-v", *size
+    )
 
     assert verdicts(ran.data, "replicas-converge") == {verdict}
     assert shown in ran.out

@@ -93,7 +93,7 @@ def test_what_is_proved_is_not_also_unchecked(open_page: PageOpener) -> None:
     page.get_by_text("More details").click()
     text = text_of(page)
 
-    assert "running workloads survive the loss of the control plane" in text_of(page, "header.top")
+    assert "survive control-plane loss" in text_of(page, "header.top")
     assert "The data that pods have stored" in text
     assert not any(each in text for each in ("survive-control-plane-loss", "drain-is-not-blocked", "Unchecked"))
 
@@ -103,9 +103,9 @@ def test_the_limits_of_the_screen_are_not_folded(open_page: PageOpener) -> None:
     secret = {"envFrom": [{"secretRef": {"name": "keys"}}], "securityContext": {"runAsUser": 1}}
     ran = run_on(f"prove --event=rollout {PAGE}", workload("web", secret), job("once"))
     page = open_page(written())
-    passages = ran.screen[ran.screen.index("Assumed:") : ran.screen.index(" Details")]
+    passages = ran.screen[ran.screen.index("Assumed:") : ran.screen.index(" Assumptions")]
 
-    assert all(each in passages for each in ("Secret", "Not checked: downtime", "combined events", "once"))
+    assert all(each in passages for each in ("Secret", "Not checked: downtime", "once"))
     expected = passages.replace("Assumed:", "Assumed").replace("Not checked:", "Not checked")
     assert text_of(page, "#conclusion") == f"{expected} More details, as with -v"
     page.get_by_text("More details").click()

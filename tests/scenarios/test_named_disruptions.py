@@ -96,7 +96,7 @@ def test_a_pass_of_events_says_that_services_were_not_proved_and_how_to_combine_
     (words,) = [shlex.split(each.partition("clusterproof ")[2]) for each in commands if "stop-control-plane" in each]
 
     assert "Services stay up" not in ran.screen
-    assert "Not checked: downtime (clusterproof drill); combined events." in ran.screen
+    assert "Not checked: downtime. Assumptions: -v" in ran.screen
     assert len(commands) == 2
     assert first_line(run_command(*words)).endswith("under container-crash with an outage of the control plane.")
 
@@ -315,7 +315,7 @@ def test_a_property_about_full_nodes_needs_their_size(command, name):
 
     assert ran.code == 3
     assert f"{name} has nothing to check" in ran.screen
-    assert "--nodes FILE" in ran.screen.partition("Assumed:")[0]
+    assert "--nodes FILE" in ran.screen.partition("Not checked:")[0]
 
 
 def test_a_named_property_without_an_object_is_undetermined():

@@ -259,9 +259,7 @@ def test_other_old_flaws_stay_known():
         ([WEB, REMOTE_CHART], "", ["what was read", "converge", "survive"]),
         *only_if_full(([WEB], "--part 1/2", [])),
         ([app("web", {"image": "web:2"}, replicas=1)], "--from old.yaml", []),
-        *only_if_full(
-            ([workload(kind="StatefulSet", replicas=1)], "--event worker-lost", ["with caveats:", "converge"])
-        ),
+        *only_if_full(([workload(kind="StatefulSet", replicas=1)], "--event worker-lost", ["you named:", "converge"])),
         (
             [WEB, BLOCKING, app("cart", replicas=1)],
             "--accept web:drain",

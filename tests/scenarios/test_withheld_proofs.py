@@ -7,7 +7,7 @@ from typing import Any
 
 import pytest
 from support.harness.commands import Ran, run_on
-from support.kubernetes.builder import Object, as_text, budget, cron_job, job, ports, service
+from support.kubernetes.builder import Object, as_text, budget, cron_job, job, mounts, ports, said, service, thing
 from support.kubernetes.changes import workload
 
 from clusterproof.checker.reports.terminal.caveats import caveats_of
@@ -67,6 +67,46 @@ def test_only_the_workload_with_a_new_error_loses_its_proof() -> None:
     assert "Deployment/web PROVED" in run_on(f"{CRASH} --accept=invalid-field", INVALID).screen
     undisturbed = "prove --fault=crash-container=0 --fault=stop-control-plane=0"
     assert ["PROVED" in run_on(undisturbed, each).out for each in (INVALID, workload())] == [False, True]
+
+
+def refused_claim(name: str) -> Object:
+    """Return a claim with an unknown access mode."""
+    spec = {"accessModes": ["ReadWriteAll"], "resources": {"requests": {"storage": "1Gi"}}}
+    return thing("PersistentVolumeClaim", name, spec=spec)
+
+
+RIVAL = {"labelSelector": {"matchLabels": {"app": "db"}}, "topologyKey": "kubernetes.io/hostname"}
+NEIGHBOURS = {
+    "a stranger": (workload(), "data", True),
+    "a client": (workload(marks=said(needs="db: start")), "data", False),
+    "in the same search": (
+        workload(pod={"affinity": {"podAntiAffinity": {"requiredDuringSchedulingIgnoredDuringExecution": [RIVAL]}}}),
+        "data",
+        False,
+    ),
+    "no pod names the claim": (workload(), "Data_", False),
+}
+
+
+@pytest.mark.slow
+@pytest.mark.parametrize("name", NEIGHBOURS)
+def test_a_refused_claim_takes_only_the_proofs_that_it_concerns(name: str) -> None:
+    """The run fails in any case."""
+    neighbour, claim, is_proved = NEIGHBOURS[name]
+    user = workload("db", replicas=1, pod=mounts("data"))
+    ran = run_on("prove --event=drain --try-fixes=off", neighbour, user, service("db"), refused_claim(claim))
+
+    assert (ran.code, "Deployment/web PROVED" in ran.screen, "db PROVED" in ran.screen) == (2, is_proved, False)
+
+
+@pytest.mark.slow
+def test_a_wait_is_no_caveat() -> None:
+    """Only a cell that reads `PROVED, but` makes the first lines say so."""
+    waiting = run_on("prove --event=worker-lost", workload(kind="StatefulSet", replicas=1))
+    limited = run_on("prove --event=control-plane-away", workload(container={"args": ["--leader-elect"]}))
+
+    assert ("may wait" in waiting.screen, "with caveats" in waiting.screen) == (True, False)
+    assert limited.out.startswith("PASSED with caveats")
 
 
 @pytest.mark.slow

@@ -98,12 +98,22 @@ def test_an_error_beyond_the_screen_keeps_its_cause_and_fix():
 
 def test_the_footer_gives_way_to_errors():
     """If some errors are left to -v, only the line about what was not checked stays."""
-    screens = [run_on("prove --event=rollout", *with_mistakes(number)).out for number in (8, 9)]
+    needy = workload(container={"envFrom": [{"secretRef": {"name": "keys"}}]})
+    screens = [run_on("prove --event=rollout", needy, *with_mistakes(number)).out for number in (8, 9)]
 
     assert [re.findall(r"(?m)^(Assumed|Not checked):", each) for each in screens] == [
         ["Assumed", "Not checked"],
         ["Not checked"],
     ]
+
+
+@pytest.mark.parametrize("number", [3, 4])
+def test_an_empty_line_precedes_each_error_and_the_table(number):
+    """That holds however tall the report is."""
+    sections = run_on("prove --event=rollout", *with_mistakes(number)).out.split("\n\n")
+
+    assert [each.startswith("error[") for each in sections[: number + 2]] == [False, *[True] * number, False]
+    assert sections[number + 1].split()[0] == "rollout"
 
 
 def test_the_last_line_counts_what_the_screen_cuts():

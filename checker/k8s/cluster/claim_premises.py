@@ -2,7 +2,7 @@
 
 from collections.abc import Iterator
 
-from clusterproof.assumption_kinds import LenientAssumption, ShortForm
+from clusterproof.assumption_kinds import ShortForm, SpecificAssumption
 from clusterproof.checker.k8s.cluster.assumed_storage import bindings_of
 from clusterproof.models.kubernetes import api
 from clusterproof.models.kubernetes.decisions.claim_binding import Binder, Premise
@@ -39,4 +39,4 @@ def premises_of_claims(manifests: api.Manifests) -> Iterator[str]:
     for workload in workloads_of(manifests):
         name, found = full_name(workload), {each.premise for each in bindings_of(workload, manifests, binder)}
         for premise in (each for each in Premise if each in found):
-            yield LenientAssumption(_SENTENCES[premise].format(names=name), ShortForm(_SHORT_FORMS[premise], (name,)))
+            yield SpecificAssumption(_SENTENCES[premise].format(names=name), ShortForm(_SHORT_FORMS[premise], (name,)))

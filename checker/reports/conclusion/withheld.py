@@ -6,7 +6,7 @@ needs no search may deny any of that. The JSON keeps the verdicts of the searche
 
 from __future__ import annotations
 
-from collections.abc import Collection, Iterable, Iterator
+from collections.abc import Collection, Iterable
 from typing import TYPE_CHECKING
 
 from attrs import evolve
@@ -41,15 +41,18 @@ def workloads_with_errors(
     }
 
 
-def _beside_refused(error: Omission, subject: Subject) -> Iterator[str]:
-    """A refused object was not read, so it may be the budget or the claim of any workload in its namespace."""
+def _beside_refused(error: Omission, subject: Subject) -> Collection[str]:
+    """A refused object was not read, so unless pods name it, it may be the budget of any workload in its namespace."""
     from clusterproof.models.kubernetes.api import omissions  # these load the model
     from clusterproof.models.kubernetes.api.manifests import is_workload
     from clusterproof.models.kubernetes.setup.workloads import full_name, workloads_of
 
-    if error.reason is omissions.Reason.REFUSED and not is_workload(error.objects[0]):
-        workloads = (each for manifests in subject.applied for each in workloads_of(manifests))
-        yield from (full_name(e) for e in workloads if e.metadata.namespace == (error.namespace or "default"))
+    if error.reason is not omissions.Reason.REFUSED or is_workload(error.objects[0]):
+        return ()
+    if (users := subject.relying_on(error)) is not None:
+        return users
+    workloads = (each for manifests in subject.applied for each in workloads_of(manifests))
+    return [full_name(each) for each in workloads if each.metadata.namespace == (error.namespace or "default")]
 
 
 def without_proofs_of(workloads: Collection[str], result: CheckResult) -> CheckResult:

@@ -7,7 +7,7 @@ import re
 from pathlib import Path
 from typing import Any
 
-_HINTS = ("Details", "Add --out DIR", "-v shows")
+_HINTS = ("Assumptions", "Add --out DIR", "-v shows")
 """The lines that only make sense in a terminal begin like this."""
 _CELL = r"PROVED(?:, but)?|REFUTED|UNDETERMINED|may wait|simulated(?:, may wait)?|see error|-"
 
@@ -32,6 +32,7 @@ def assert_same_conclusion(screen: str, page: Any) -> None:
     assert lines[-1] == page["exit_line"]
     assert all(each in flat for each in titles if each.startswith("error"))
     unfolded = " ".join((top, *titles, passages, page["exit_line"]))
+    lines = [each.partition(" Assumptions")[0] for each in lines]
     assert [each for each in lines if each[:1].strip() and not each.startswith(_HINTS) and each not in unfolded] == []
     rows = [(row[0]["text"], [cell["text"] for cell in row[1:]]) for row in page["table"]["rows"]]
     for name, cells in re.findall(rf"^  (\S+)((?:  +(?:{_CELL}))+)$", screen, re.MULTILINE):

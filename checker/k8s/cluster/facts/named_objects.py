@@ -1,11 +1,12 @@
 """The objects that pods name, and without which they do not start."""
 
-from collections.abc import Iterator
+from collections.abc import Iterable, Iterator
 
 from clusterproof.checker.k8s.cluster.facts.storage import CLAIM
 from clusterproof.groups import grouped
 from clusterproof.models.kubernetes.api import Manifests, PodSpec, Source
 from clusterproof.models.kubernetes.api.jobs import CronJob, Job
+from clusterproof.models.kubernetes.api.omissions import Omission
 from clusterproof.models.kubernetes.api.refs import Ref
 from clusterproof.models.kubernetes.api.written import WrittenObject, at, items_of
 from clusterproof.models.kubernetes.manifests.stored import MADE_IN_EACH_NAMESPACE
@@ -35,6 +36,18 @@ def named_by(spec: PodSpec, namespace: str) -> list[Ref]:
     found += [(kind, name) for kind, _, name in (each.partition("/") for each in spec.required_objects)]
     named = (each for each in dict.fromkeys(found) if each not in MADE_IN_EACH_NAMESPACE)
     return [Ref(kind, name, "default" if kind.endswith("Class") else namespace) for kind, name in named]
+
+
+def users_of(unread: Omission, applied: Iterable[Manifests]) -> set[str]:
+    """The workloads whose pods name an object; none if its kind can affect other pods, too."""
+    if unread.kind not in (CLAIM, "ConfigMap", "Secret"):
+        return set()
+    ref, users = Ref(unread.kind, unread.name, unread.namespace or "default"), set()
+    for each in (workload for manifests in applied for workload in workloads_of(manifests)):
+        is_for_one_pod = unread.kind == CLAIM and f"-{each.metadata.name}-" in ref.name  # as StatefulSets name claims
+        if is_for_one_pod or ref in named_by(template_of(each).spec, each.metadata.namespace):
+            users.add(str(Ref.to(each)))
+    return users
 
 
 def needed_by(spec: PodSpec, owner: WrittenObject) -> list[Ref]:

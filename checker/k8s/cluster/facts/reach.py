@@ -3,7 +3,7 @@
 An Application, a HelmRelease or a Kustomization reaches its destination, and any namespace that its values name. There,
 a Service without pods only warns, and a proof gets a caveat if it waits for a Service, or has a quota, a budget or a
 scheduling rule that may count the unknown pods. On nodes of a given size, so does each proof that needs a new pod,
-unless a dump shows those pods. A part on which no answer depends is named under `Not checked`.
+unless a dump shows those pods. A part on which no answer depends is only named.
 """
 
 from collections.abc import Collection, Iterable, Iterator

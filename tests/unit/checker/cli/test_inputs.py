@@ -69,10 +69,10 @@ def test_spread_constraints_do_not_count_a_managed_control_plane(command, spread
 def test_workers_that_nobody_describes_have_the_wanted_labels(command, here, spread):
     """Without a description of the nodes, the workers have the labels that pods ask for, and the report says so."""
     (here / "web.yaml").write_text(SPREAD.replace("containers:", "nodeSelector: {pool: web}\n      containers:"))
-    ran = command("check", "-f", spread, "--workers", "2", *QUICK)
+    ran = command("check", "-f", spread, "--workers", "2", "-v", *QUICK)
 
     assert ran.code == 0
-    assert "the needed node labels" in ran.screen.partition("Assumed:")[2]
+    assert "the node labels that pods need" in ran.screen
 
 
 APART = """\
