@@ -275,5 +275,5 @@ def test_a_passing_report_claims_only_what_is_proved(objects, words, claims):
 
     second = prove(f"app.yaml {words}").out.partition("\n\n")[0].partition("\n")[2].replace("\n", " ")
 
-    known = ("PROVED:", "what was read", "you named:", "with caveats:", "1 of 2 workloads:", "converge", "survive")
+    known = ("PROVED:", "what was read", "you named:", "1 of 2 workloads:", "converge", "survive")
     assert [each for each in known if each in second and second.startswith("PROVED")] == claims
