@@ -20,14 +20,15 @@ from clusterproof.checker.check.random_runs import LENGTH, STEPS_PER_CALL, cost_
 from clusterproof.checker.check.selection import instances_of, out_of_scope, result_for, selected, with_traces
 from clusterproof.checker.interrupts import deferred_interrupts
 from clusterproof.checker.results.audit import Audit
-from clusterproof.checker.results.reasons import Disputed, joined_reasons
+from clusterproof.checker.results.evidence import Kind, Source
+from clusterproof.checker.results.reasons import joined_reasons
 from clusterproof.checker.results.result import CheckResult, PropertyResult
 from clusterproof.checker.results.stop_reason import NO_TIME, StoppedBy
 from clusterproof.checker.results.trace import Trace
 from clusterproof.checker.results.verdict import Verdict
 from clusterproof.checker.results.withdrawn_proofs import with_disputes_settled
 from clusterproof.checker.search.replay.replay import START_SEED
-from clusterproof.checker.search.shared.answers import Counterexample, EngineAnswer, located
+from clusterproof.checker.search.shared.answers import Counterexample, located, shown_by
 from clusterproof.checker.search.shared.breadth_first import Path
 from clusterproof.checker.search.shared.options import Options
 from clusterproof.checker.search.shared.stopping import Cut, Watchdog
@@ -100,8 +101,8 @@ def _with_findings(results: Sequence[PropertyResult], found: Sequence[PropertyRe
 
     def disputed(one: PropertyResult) -> PropertyResult:
         finding = findings.pop(one.key)
-        reason = joined_reasons([finding.reason, Disputed(REPORT_IT)])
-        return attrs.evolve(finding, reason=reason, reductions=one.reductions)
+        finding = finding.with_evidence(Kind.CONTRADICTION, Source.AUDIT, joined_reasons([finding.reason, REPORT_IT]))
+        return attrs.evolve(finding, reductions=one.reductions)
 
     return tuple(disputed(one) if one.needs_audit and one.key in findings else one for one in results)
 
@@ -186,10 +187,7 @@ class _Runs:
         found = shrunk(context, found, until, self.watchdog.interrupted, SHORTENING_STATES)
         drawn = {} if row in compiled.initial_rows() else {START_SEED: self.seeds[row]}
         compiled.starts = [row] if drawn else compiled.starts
-        answer = EngineAnswer(
-            instance=found.instance, verdict=Verdict.REFUTED, reason=found.says, counterexamples=(found,)
-        )
-        result = with_traces(compiled, answer, len(context.visited.rows))
+        result = with_traces(compiled, shown_by([found], Source.AUDIT), len(context.visited.rows))
         return attrs.evolve(result, traces=tuple(_marked(trace, drawn) for trace in result.traces))
 
 
@@ -201,4 +199,4 @@ def _marked(trace: Trace, start: Mapping[str, int]) -> Trace:
 
 def _error(instance: PropertyInstance, error: Exception, path: Path) -> PropertyResult:
     """The result if a function raises an exception at the end of a path that the proof left out."""
-    return result_for(instance, Verdict.ERROR, located(error, path.steps))
+    return result_for(instance).with_evidence(Kind.FAILURE, Source.AUDIT, located(error, path.steps))

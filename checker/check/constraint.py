@@ -12,6 +12,7 @@ from typing import Any
 import attrs
 
 from clusterproof.assumption_kinds import SpecificAssumption
+from clusterproof.checker.results.evidence import Kind, Source
 from clusterproof.checker.results.verdict import Verdict
 from clusterproof.checker.search.shared.answers import EngineAnswer, EngineRun
 from clusterproof.checker.search.shared.monitor import LIVENESS
@@ -59,7 +60,7 @@ def without_leaving(run: EngineRun) -> EngineRun:
 def _unless_left(answer: EngineAnswer) -> EngineAnswer:
     if answer.verdict is not Verdict.PROVED or answer.instance.prop.kind not in LIVENESS:
         return answer
-    return attrs.evolve(answer, verdict=Verdict.UNDETERMINED, reason=ALL_LEAVE)
+    return answer.with_evidence(Kind.DOUBT_ABOUT_STATES, Source.MODEL, ALL_LEAVE)
 
 
 def constraint_assumptions(compiled: Compiled, run: EngineRun) -> list[str]:

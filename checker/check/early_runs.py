@@ -15,6 +15,7 @@ from attrs import field
 from clusterproof.checker.check.selection import OnRefuted, report_refuted, with_traces
 from clusterproof.checker.check.single_faults import Results
 from clusterproof.checker.results.codes import UNKNOWN_CAUSE
+from clusterproof.checker.results.evidence import Kind, Source
 from clusterproof.checker.results.result import PropertyKey, PropertyResult
 from clusterproof.checker.results.stop_reason import ALL_DECIDED, FIRST_REFUTATION
 from clusterproof.checker.results.verdict import Verdict
@@ -104,5 +105,5 @@ class EarlyRuns:
             if results[instance].verdict is Verdict.UNDETERMINED:
                 joined[instance] = found
             elif results[instance].verdict in (Verdict.PROVED, None):
-                joined[instance] = attrs.evolve(found, reason=CONTRADICTION)
+                joined[instance] = found.with_evidence(Kind.CONTRADICTION, Source.RANDOM_RUNS, CONTRADICTION)
         return joined

@@ -4,10 +4,8 @@ from __future__ import annotations
 
 from functools import partial
 
-import attrs
-
+from clusterproof.checker.results.evidence import Kind, Source
 from clusterproof.checker.results.result import PropertyResult
-from clusterproof.checker.results.verdict import Verdict
 from clusterproof.checker.search.symmetry.exchanged import MAX_STATES, first_equal_id, may_depend_on_names
 from clusterproof.checker.search.symmetry.renaming import hints_of
 from clusterproof.equal_names import is_all_built_in
@@ -48,7 +46,7 @@ def for_all_initial_states(
 
 def _undetermined(result: PropertyResult, why: str) -> PropertyResult:
     """The result as UNDETERMINED, if another state could change its verdict."""
-    return attrs.evolve(result, verdict=Verdict.UNDETERMINED, reason=why) if result.rests_on_every_state else result
+    return result.with_evidence(Kind.DOUBT_ABOUT_STATES, Source.MODEL, why)
 
 
 def _may_differ(result: PropertyResult) -> bool:

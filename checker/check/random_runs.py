@@ -8,7 +8,7 @@ from contextlib import suppress
 from itertools import count
 
 from clusterproof.checker import work_clock
-from clusterproof.checker.results.verdict import Verdict
+from clusterproof.checker.results.evidence import Kind, Source
 from clusterproof.checker.search.engines.single_orders import SHORTENING_SECONDS, replayed_refutation
 from clusterproof.checker.search.shared.answers import Counterexample, EngineAnswer, located
 from clusterproof.checker.search.shared.stopping import Cut, Watchdog
@@ -62,7 +62,8 @@ def _answers(walk: Walk, left: Sequence[PropertyInstance], watchdog: Watchdog) -
                 yield answer
         elif (error := status.error or walk.error) is not None:
             path = found[-1].path if found else walk.path
-            yield EngineAnswer(instance=status.instance, verdict=Verdict.ERROR, reason=located(error, path.steps))
+            answer = EngineAnswer(instance=status.instance)
+            yield answer.with_evidence(Kind.FAILURE, Source.RANDOM_RUNS, located(error, path.steps))
 
 
 def cost_of(context: WalkContext) -> int:

@@ -22,7 +22,7 @@ from clusterproof.checker.kernel.graph import Graph, Move, Node, Obligation, tex
 from clusterproof.checker.kernel.steps import Call, Semantics
 from clusterproof.checker.kernel.verdicts import Verdicts, Violation
 from clusterproof.checker.results.audit import SecondOpinion
-from clusterproof.checker.results.reasons import Disputed
+from clusterproof.checker.results.evidence import Kind, Source
 from clusterproof.checker.results.result import CheckResult, PropertyResult, limited
 from clusterproof.checker.results.stop_reason import NO_TIME, StoppedBy
 from clusterproof.checker.results.trace import Trace
@@ -67,7 +67,7 @@ def with_second_opinion(
     bounds: Bounds,
     look: EngineRun | None,
 ) -> CheckResult:
-    """The result after the kernel has tried its verdicts. One that it contradicts gets a `Disputed` reason.
+    """The result after the kernel has tried its verdicts. One that it contradicts becomes an ERROR.
 
     answers: the obligations of the check, with the results that `result` has for them.
     bounds: only the seconds and the memory apply.
@@ -290,7 +290,8 @@ class _Opinion:
         if id(result) in self.refuted:
             return self.refuted[id(result)]
         if (why := self.contradicted.get(id(result))) is not None:
-            return attrs.evolve(result, reason=Disputed(f"the reference interpreter disagrees: {why}"), traces=())
+            reason = f"the reference interpreter disagrees: {why}"
+            return attrs.evolve(result, traces=()).with_evidence(Kind.CONTRADICTION, Source.KERNEL, reason)
         return result if self.timelock is None else limited(result, [self.timelock])
 
 

@@ -8,6 +8,7 @@ from typing import Any
 
 import attrs
 
+from clusterproof.checker.results.evidence import Kind, Source
 from clusterproof.checker.results.reasons import NEVER_GIVEN
 from clusterproof.checker.results.reductions import Reduction
 from clusterproof.checker.results.result import PropertyResult, limited
@@ -74,25 +75,23 @@ def out_of_scope(compiled: Compiled, instance: PropertyInstance) -> PropertyResu
     """The result for a property that does not apply to this scope; None for one that has to be checked."""
     prop = instance.prop
     if prop.timed_only and not compiled.system.is_timed:
-        return attrs.evolve(result_for(instance, None, "not applicable in untimed scope"), needs="timing: timed")
+        return attrs.evolve(skipped_for(instance, "not applicable in untimed scope"), needs="timing: timed")
     names = set(map(dashed, compiled.action_names))
     missing = [need for need in prop.needs if names.isdisjoint(alternatives(need))]
     if missing:
-        return attrs.evolve(result_for(instance, None, f"needs {', '.join(missing)}"), needs=", ".join(missing))
+        return attrs.evolve(skipped_for(instance, f"needs {', '.join(missing)}"), needs=", ".join(missing))
     return None
 
 
-def result_for(instance: PropertyInstance, verdict: Verdict | None, reason: str) -> PropertyResult:
-    """The result for one property and object, without traces."""
+def result_for(instance: PropertyInstance) -> PropertyResult:
+    """The result for one property and object, without evidence so far."""
     prop = instance.prop
-    return PropertyResult(
-        name=prop.name,
-        object_name=instance.object_name,
-        kind=prop.kind,
-        doc=prop.doc,
-        verdict=verdict,
-        reason=reason,
-    )
+    return PropertyResult(name=prop.name, object_name=instance.object_name, kind=prop.kind, doc=prop.doc)
+
+
+def skipped_for(instance: PropertyInstance, reason: str) -> PropertyResult:
+    """The result for a property that does not apply."""
+    return result_for(instance).with_evidence(Kind.OUT_OF_SCOPE, Source.INPUT, reason)
 
 
 def with_traces(
@@ -103,15 +102,15 @@ def with_traces(
     fewer_faults: remove the faults that only make a trace shorter.
     """
     if answer.reason == NEVER_GIVEN and answer.instance.prop.allow_vacuous:
-        answer = attrs.evolve(answer, verdict=Verdict.PROVED, reason="")
-    result = result_for(answer.instance, answer.verdict, answer.reason)
+        answer = answer.answered_instead(Kind.PROOF, Source.SEARCH)
+    result = attrs.evolve(result_for(answer.instance), evidence=answer.evidence)
     try:
         traces = tuple(_trace(part, found, states_seen, fewer_faults=fewer_faults) for found in answer.counterexamples)
     except (ReplayError, ImpureError, UserCodeError) as error:
-        return attrs.evolve(result, verdict=Verdict.ERROR, reason=f"the counterexample cannot be replayed: {error}")
+        return result.with_evidence(Kind.FAILURE, Source.REPLAY, f"the counterexample cannot be replayed: {error}")
     result = limited(result, answer.limits)
     used = answer.reductions | _reductions_of(part)
-    return attrs.evolve(result, needs=answer.needs, vacuous=answer.verdict is None, traces=traces, reductions=used)
+    return attrs.evolve(result, needs=answer.needs, traces=traces, reductions=used)
 
 
 def _reductions_of(part: Compiled) -> set[Reduction]:

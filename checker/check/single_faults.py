@@ -12,6 +12,7 @@ import attrs
 from attrs import field
 
 from clusterproof.checker.check.restriction import Restriction
+from clusterproof.checker.results.evidence import Kind, Source
 from clusterproof.checker.results.reasons import joined_reasons
 from clusterproof.checker.results.result import PropertyResult
 from clusterproof.checker.results.stop_reason import FIRST_REFUTATION, StoppedBy, stopped_by
@@ -178,10 +179,12 @@ def search_stepwise(
     for instance in left:
         result = results[instance]
         if stage != stages[-1] and result.verdict is not Verdict.UNDETERMINED:
-            result = attrs.evolve(result, verdict=Verdict.UNDETERMINED, reason=run.cut or FIRST_REFUTATION, traces=())
+            result = attrs.evolve(result, traces=()).answered_instead(
+                Kind.GAP, Source.SEARCH, run.cut or FIRST_REFUTATION
+            )
         if result.verdict is Verdict.UNDETERMINED:
             notes = _describe(faults, held[instance], held_calmly[instance])
-            result = attrs.evolve(result, reason=joined_reasons([result.reason, *notes]))
+            result = result.explained(joined_reasons([result.reason, *notes]))
         results[instance] = result
     return results, stage == stages[-1]
 

@@ -8,6 +8,7 @@ import attrs
 
 from clusterproof.checker.results.cell import EventCell, joined_cell
 from clusterproof.checker.results.contradiction import Contradiction
+from clusterproof.checker.results.evidence import Kind, Source
 from clusterproof.checker.results.property_names import CONVERGE, DRAIN
 from clusterproof.checker.results.reasons import joined_reasons
 from clusterproof.checker.results.result import CheckResult, PropertyResult
@@ -31,30 +32,28 @@ def with_contradictions(result: CheckResult, found: Sequence[Contradiction]) -> 
         return _without_proof(one, [each.text for each in own], own)
 
     cells = (cell_without_proof(e, [each.text for each in by_cell[e.key]], by_cell[e.key]) for e in result.cells)
-    properties = (*map(limited, result.properties), *(_own_verdict(each) for each in found if each.verdict))
+    properties = (*map(limited, result.properties), *(_own_verdict(each) for each in found if each.own_evidence))
     return attrs.evolve(result, cells=tuple(cells), properties=properties)
 
 
-def _without_proof[Judged: (PropertyResult, EventCell)](
-    one: Judged, texts: Sequence[str], broken: Sequence[Contradiction]
-) -> Judged:
+def _without_proof[T: (PropertyResult, EventCell)](one: T, texts: Sequence[str], broken: Sequence[Contradiction]) -> T:
     if not texts or one.verdict not in (Verdict.PROVED, Verdict.UNDETERMINED):
         return one
     doubt = "" if one.verdict is Verdict.PROVED or one.found_nothing else one.reason
     only = () if doubt else tuple(dict.fromkeys(broken))
-    return attrs.evolve(one, verdict=Verdict.UNDETERMINED, reason=joined_reasons([*texts, doubt]), broken_now=only)
+    undecided = attrs.evolve(one, broken_now=only).with_evidence(Kind.GAP, Source.DUMP)
+    return undecided.explained(joined_reasons([*texts, doubt]))
 
 
 def cell_without_proof(cell: EventCell, texts: Sequence[str], broken: Sequence[Contradiction] = ()) -> EventCell:
     """A cell that was only simulated, or of which nothing was asked, has no parts."""
     if not texts:
         return cell
-    parts = cell.parts or [attrs.evolve(cell, verdict=Verdict.UNDETERMINED, reason="", keys=())]
+    parts = cell.parts or [attrs.evolve(cell, keys=()).answered_instead(Kind.GAP, Source.DUMP)]
     return joined_cell(cell.key, (_without_proof(each, texts, broken) for each in parts))
 
 
 def _own_verdict(found: Contradiction) -> PropertyResult:
     name = DRAIN if found.only_drains else CONVERGE
-    return PropertyResult(
-        name=name, object_name=found.about, verdict=found.verdict, reason=found.text, broken_now=(found,)
-    )
+    own = PropertyResult(name=name, object_name=found.about, broken_now=(found,))
+    return own.with_evidence(found.own_evidence or Kind.GAP, Source.DUMP, found.text)

@@ -7,7 +7,7 @@ from typing import Any, Self
 
 import attrs
 
-from clusterproof.checker.results.verdict import Verdict
+from clusterproof.checker.results.evidence import Kind
 from clusterproof.data_classes import frozen
 from clusterproof.wording import some_of
 
@@ -32,8 +32,8 @@ class Contradiction:
     """Whether it concerns only the events that drain a node."""
     nodes: frozenset[str] = frozenset()
     """The nodes whose drain it holds up; empty if they are unknown."""
-    verdict: Verdict | None = None
-    """The verdict on its own object, if the cells of these workloads do not say all."""
+    own_evidence: Kind | None = None
+    """What it shows about its own object, if the cells of these workloads do not say all."""
     events: tuple[str, ...] = ()
     """The events of a check that it concerns."""
 

@@ -3,16 +3,17 @@
 from __future__ import annotations
 
 from collections.abc import Callable, Iterable, Mapping
-from typing import Any
+from typing import Any, Self
 
 import attrs
 
 from clusterproof.checker.results.audit import Audit, SecondOpinion, Ticking
 from clusterproof.checker.results.cell import EventCell
 from clusterproof.checker.results.contradiction import Contradiction
-from clusterproof.checker.results.coverage import PROVES_NOTHING, Coverage
+from clusterproof.checker.results.coverage import Coverage
 from clusterproof.checker.results.displayed import Displayed
-from clusterproof.checker.results.reasons import Disputed, joined_reasons, parts_of
+from clusterproof.checker.results.evidence import ON_EVERY_STATE, Judged, Kind, Source
+from clusterproof.checker.results.reasons import joined_reasons, parts_of
 from clusterproof.checker.results.reductions import Reduction, in_order, is_reduced, reductions_json
 from clusterproof.checker.results.scenarios import PlayedScenarios
 from clusterproof.checker.results.statistics import FunctionStatistics
@@ -36,7 +37,7 @@ PropertyKey = tuple[str, str]
 
 
 @frozen(kw_only=True)
-class PropertyResult(Displayed):
+class PropertyResult(Judged, Displayed):
     """The verdict on one property and object.
 
     `name` and `object_name` say which. `verdict` is None if the property was not checked, and `reason` explains any
@@ -47,20 +48,10 @@ class PropertyResult(Displayed):
     object_name: str = ""
     kind: str = "always"
     doc: str = ""
-    verdict: Verdict | None = None
-    """None if the property was not checked."""
-    reason: str = ""
-    """The explanation of any verdict except PROVED, or the reason why the property was not checked."""
     code: str = ""
     """The code by which users accept it, if no trace explains it and no cell stands for it."""
     needs: str = ""
     """The missing action or setting, if the property was not checked."""
-    vacuous: bool = False
-    """Whether the property was in scope but made no claim about any state."""
-    untested: bool = False
-    """Whether it was searched, but no step puts it to the test. It then has no verdict, and fails no run."""
-    is_simulated: bool = False
-    """Whether its simulations have passed, and a search was too large. It then has no verdict, and fails no run."""
     traces: tuple[Trace, ...] = ()
     """The shortest counterexample for each refuted claim, shortest first. For `reachable`, the witnesses."""
     reductions: frozenset[Reduction] = attrs.field(default=frozenset(), eq=False)
@@ -90,14 +81,29 @@ class PropertyResult(Displayed):
         return self.name, self.object_name
 
     @property
+    def vacuous(self) -> bool:
+        """Whether the property was in scope but made no claim about any state."""
+        return any(each.kind is Kind.NO_CLAIM for each in self.evidence)
+
+    @property
+    def untested(self) -> bool:
+        """Whether it was searched, but no step puts it to the test. It then has no verdict, and fails no run."""
+        return self.decided_by is Kind.UNTESTED
+
+    @property
+    def is_simulated(self) -> bool:
+        """Whether its simulations answer for a search that was too large. It then has no verdict, and fails no run."""
+        return self.decided_by is Kind.PASSED_SIMULATIONS
+
+    @property
     def found_nothing(self) -> bool:
         """Whether a random search has tested it, without a counterexample."""
-        return PROVES_NOTHING in parts_of(self.reason)
+        return self.decided_by is Kind.PASSED_SAMPLES
 
     @property
     def is_disputed(self) -> bool:
         """Whether a run, the audit, the kernel or another search has contradicted its search."""
-        return any(isinstance(each, Disputed) for each in parts_of(self.reason))
+        return self.decided_by is Kind.CONTRADICTION
 
     @property
     def is_voided(self) -> bool:
@@ -120,9 +126,7 @@ class PropertyResult(Displayed):
     @property
     def rests_on_every_state(self) -> bool:
         """Whether another state could change the verdict."""
-        if self.verdict is None:
-            return self.vacuous
-        return self.verdict is (Verdict.REFUTED if self.kind == "reachable" else Verdict.PROVED)
+        return self.decided_by in ON_EVERY_STATE
 
     @property
     def rests_on(self) -> frozenset[Reduction]:
@@ -134,6 +138,11 @@ class PropertyResult(Displayed):
         """Whether it is PROVED by a search that left something out, and that has no stricter audit of its own."""
         is_audited = Reduction.PERSISTENT_SETS in self.rests_on and Reduction.COMPOSITION not in self.rests_on
         return self.verdict is Verdict.PROVED and is_reduced(self.rests_on) and not is_audited
+
+    def keeping(self, traces: Iterable[Trace], source: Source, doubt: str) -> Self:
+        """The result with only these of its traces. doubt: why the others do not count, in case none is left."""
+        kept = attrs.evolve(self, traces=tuple(traces))
+        return kept if kept.traces else kept.with_evidence(Kind.DOUBT_ABOUT_TRACES, source, doubt)
 
 
 def has_interrupted_search(result: CheckResult) -> bool:
@@ -152,9 +161,9 @@ def apply_limits(result: PropertyResult, limits: Iterable[Limit]) -> PropertyRes
     voiding = [str(each) for each in result.limits if each.kind.effect is Effect.VOIDS]
     is_misspelt = any(each.kind is LimitKind.UNKNOWN_LABEL for each in result.limits)  # so it may have made no claim
     if voiding and (result.verdict is Verdict.PROVED or (result.vacuous and is_misspelt)):
-        return attrs.evolve(result, verdict=Verdict.UNDETERMINED, reason=joined_reasons(voiding))
+        return result.with_evidence(Kind.GAP, Source.MODEL, joined_reasons(voiding))
     if result.verdict is Verdict.REFUTED:  # a goal that no state meets
-        return attrs.evolve(result, reason=joined_reasons([result.reason, *map(str, result.limits)]))
+        return result.explained(joined_reasons([result.reason, *map(str, result.limits)]))
     return result
 
 
@@ -162,7 +171,9 @@ def unless_voided(result: PropertyResult, limits: Iterable[Limit]) -> PropertyRe
     """The result of random runs. That they have found nothing says nothing if a limit would void even a proof."""
     voiding = tuple(dict.fromkeys(each for each in limits if each.kind.effect is Effect.VOIDS))
     if voiding and result.found_nothing:
-        return attrs.evolve(result, limits=voiding, reason=joined_reasons(map(str, voiding)))
+        return attrs.evolve(result, limits=voiding).with_evidence(
+            Kind.GAP, Source.MODEL, joined_reasons(map(str, voiding))
+        )
     return result
 
 

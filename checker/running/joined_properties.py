@@ -29,10 +29,10 @@ def _join(parts: Sequence[PropertyResult]) -> PropertyResult:
         decisive = [one for one in parts if one.is_simulated] or decisive
     if any(one.is_voided for one in decisive):  # the runs of another part do not fill that gap
         decisive = [one for one in decisive if not one.found_nothing]
+    lead = next((one for one in decisive if one.found_nothing or one.is_disputed), decisive[0])
     return attrs.evolve(
-        decisive[0],
+        lead.explained(joined_reasons(one.reason for one in decisive)),
         doc=parts[0].doc,
-        reason=joined_reasons(one.reason for one in decisive),
         needs=joined_reasons(one.needs for one in decisive),
         limits=tuple(dict.fromkeys(limit for one in decisive for limit in one.limits)),
         traces=tuple(trace for one in parts for trace in one.traces),
@@ -49,7 +49,7 @@ def with_time_limit(result: CheckResult, limit: StopReason) -> CheckResult:
     """Let the reasons name this limit instead of a bound on seconds."""
     return attrs.evolve(
         result,
-        properties=tuple(attrs.evolve(one, reason=_naming(limit, one.reason)) for one in result.properties),
+        properties=tuple(one.explained(_naming(limit, one.reason)) for one in result.properties),
         cells=cells_with_time_limit(result.cells, limit),
         explorations=tuple(
             attrs.evolve(one, cut=one.cut and one.cut.with_time_limit(limit)) for one in result.explorations
@@ -60,7 +60,7 @@ def with_time_limit(result: CheckResult, limit: StopReason) -> CheckResult:
 def cells_with_time_limit(cells: Sequence[EventCell], limit: StopReason) -> tuple[EventCell, ...]:
     """The same for some cells."""
     return tuple(
-        attrs.evolve(each, reason=_naming(limit, each.reason), parts=cells_with_time_limit(each.parts, limit))
+        attrs.evolve(each.explained(_naming(limit, each.reason)), parts=cells_with_time_limit(each.parts, limit))
         for each in cells
     )
 

@@ -15,6 +15,7 @@ from clusterproof.checker.check.empty_proofs import without_empty_proofs
 from clusterproof.checker.reports.conclusion.mistakes import judged_mistakes
 from clusterproof.checker.request.request import Request
 from clusterproof.checker.request.subject import Subject
+from clusterproof.checker.results import evidence
 from clusterproof.checker.results.result import CheckResult, PropertyResult
 from clusterproof.checker.results.verdict import Verdict, combined
 from clusterproof.checker.running.one_check import OneCheck
@@ -118,8 +119,8 @@ def _with_mistakes_of(system: System[Any], result: CheckResult) -> CheckResult:
 def _with_mistakes(result: CheckResult, subject: Subject) -> CheckResult:
     """The result with each mistake that would fail a test as a refuted property, because its caller sees no report."""
     judged = judged_mistakes(subject.mistakes or (), expected_in_tests(subject).accepted)
-    refuted = (
-        PropertyResult(name=one.code, kind="always", object_name=one.about, verdict=Verdict.REFUTED, reason=one.text)
-        for one in (each.mistake for each in judged if each.fails)
-    )
+    refuted = []
+    for one in (each.mistake for each in judged if each.fails):
+        found = evidence.Evidence(evidence.Kind.COUNTEREXAMPLE, evidence.Source.INPUT, one.text)
+        refuted.append(PropertyResult(name=one.code, object_name=one.about, evidence=(found,)))
     return attrs.evolve(result, properties=(*result.properties, *refuted))

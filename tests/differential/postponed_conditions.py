@@ -6,6 +6,7 @@ from collections.abc import Callable, Sequence
 from typing import Any
 
 import attrs
+from support.harness.evidence import giving
 
 from clusterproof import weak
 from clusterproof.checker.results.verdict import Verdict
@@ -80,7 +81,9 @@ def without_silence(is_unaffected: Callable[..., bool]) -> Callable[..., bool]:
     """Treat properties that made no claim as proved."""
 
     def some(proofs: Proofs, judged: Any, answers: Sequence[EngineAnswer]) -> bool:
-        return is_unaffected(proofs, judged, [attrs.evolve(a, verdict=a.verdict or Verdict.PROVED) for a in answers])
+        return is_unaffected(
+            proofs, judged, [attrs.evolve(a, evidence=giving(a.verdict or Verdict.PROVED)) for a in answers]
+        )
 
     return some
 

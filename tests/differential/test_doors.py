@@ -12,6 +12,7 @@ from support.kubernetes.builder import as_text, bare_pod, budget, ingress, servi
 from support.kubernetes.tight_clusters import running, workers
 
 from clusterproof import testing
+from clusterproof.checker.results.evidence import Evidence, Kind, Source
 
 pytestmark = [
     pytest.mark.usefixtures("in_empty_folder"),
@@ -121,5 +122,6 @@ def test_an_accepted_finding_hides_no_gap(monkeypatch):
     Path("app.yaml").write_text(as_text(*QUESTIONS["accepted"][2], workload("api")), encoding="utf-8")
     assert function_passes("explore", "upgrade")
 
-    monkeypatch.setattr("clusterproof.checker.k8s.recovery.drawing.NOTHING_FOUND", "its time was over")
+    gap = Evidence(Kind.GAP, Source.SIMULATION, "its time was over")
+    monkeypatch.setattr("clusterproof.checker.k8s.recovery.drawing.NOTHING_FOUND", gap)
     assert not function_passes("explore", "upgrade")

@@ -383,4 +383,4 @@ def test_states_behind_a_counterexample():
     (answer,) = first.answers
     assert answer.counterexamples
     assert later.states_behind(answer) == first.states
-    assert later.states_behind(attrs.evolve(answer, reason="another search")) == later.states
+    assert later.states_behind(answer.explained("another search")) == later.states

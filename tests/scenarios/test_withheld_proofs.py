@@ -7,6 +7,7 @@ from typing import Any
 
 import pytest
 from support.harness.commands import Ran, run_on
+from support.harness.evidence import giving
 from support.kubernetes.builder import Object, as_text, budget, cron_job, job, mounts, ports, said, service, thing
 from support.kubernetes.changes import workload
 
@@ -164,7 +165,10 @@ def test_a_mistake_that_voids_the_proof_is_one_error_until_it_is_accepted() -> N
 
 def texts_of(*cells: tuple[str, str, Limit]) -> list[str]:
     """Return the caveats of proved cells, each with a workload, an event and a limit."""
-    own = (EventCell(workload=row, event=event, verdict=Verdict.PROVED, limits=(one,)) for row, event, one in cells)
+    own = (
+        EventCell(workload=row, event=event, evidence=giving(Verdict.PROVED), limits=(one,))
+        for row, event, one in cells
+    )
     result = CheckResult(engine="", timing="", cells=tuple(own))
     return [each.text for each in caveats_of(result, 3, lambda limit: limit)]
 

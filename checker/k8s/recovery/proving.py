@@ -43,6 +43,7 @@ from clusterproof.checker.reports.conclusion.withheld import unproved
 from clusterproof.checker.reports.terminal.progress import ProgressLine
 from clusterproof.checker.request.subject import Subject
 from clusterproof.checker.results.cell import EventCell
+from clusterproof.checker.results.evidence import Kind, Source
 from clusterproof.checker.results.reductions import Reduction
 from clusterproof.checker.results.result import CheckResult, Exploration, PropertyResult
 from clusterproof.checker.results.stop_reason import FIRST_REFUTATION, INTERRUPTED, StoppedBy, StopReason, share_of
@@ -125,7 +126,7 @@ def _unplanned_result(subject: Subject, why: StopReason) -> CheckResult:
     return CheckResult(
         engine=subject.request.engine,
         timing=subject.system.timing,
-        properties=(PropertyResult(name=CONVERGE, verdict=Verdict.UNDETERMINED, reason=why),),
+        properties=(PropertyResult(name=CONVERGE).with_evidence(Kind.GAP, Source.SEARCH, why),),
         explorations=(Exploration(states=0, transitions=0, stuttering=0, depth=0, seconds=0.0, cut=why),),
     )
 
@@ -408,9 +409,7 @@ def _without_partial_proofs(searches: Sequence[EventSearch], found: Sequence[Eve
     def without_proof(one: PropertyResult, group: WorkloadGroup) -> PropertyResult:
         is_shared = not one.object_name or one.object_name.startswith("Node/")
         reason = unsearched.get((one.name, None if is_shared else group))
-        if reason and one.rests_on_every_state:
-            return attrs.evolve(one, verdict=Verdict.UNDETERMINED, reason=reason)
-        return one
+        return one.with_evidence(Kind.DOUBT_ABOUT_STATES, Source.SEARCH, reason) if reason else one
 
     for search, each in pairs:
         properties = tuple(without_proof(one, search.group) for one in each.result.properties)

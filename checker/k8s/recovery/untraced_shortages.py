@@ -13,6 +13,7 @@ from clusterproof.checker.k8s.recovery.questions import asks_for_convergence
 from clusterproof.checker.k8s.recovery.room.growth import OTHER_MACHINE
 from clusterproof.checker.reports.terminal.capacity import shortage_sentence
 from clusterproof.checker.results.cell import MAY_WAIT
+from clusterproof.checker.results.evidence import Kind, Source
 from clusterproof.checker.results.result import CheckResult, PropertyResult
 from clusterproof.checker.results.verdict import Verdict
 from clusterproof.properties.workloads import CONVERGE
@@ -54,15 +55,17 @@ def _verdict(
     if not (own := [each for each in unshown if failing(each)]):
         return
     loss = max((each.loss for each in own), key=lambda each: each.badness)
-    verdict, why = Verdict.REFUTED, "The sum of the requests proves a shortage in every order."
+    kind, why = Kind.COUNTEREXAMPLE, "The sum of the requests proves a shortage in every order."
     if not (loss.is_proved_by_sum and is_built_in):
         stranded = (name for each in own for name in failing(each))
         if all(name in cells and cells[name].verdict is Verdict.UNDETERMINED for name in stranded):
             return
-        verdict, why = Verdict.UNDETERMINED, "No simulation has confirmed that."
+        kind, why = Kind.GAP, "No simulation has confirmed that."
     waiting = ([pod.pods.name for pod in order.without_room] for each in own for order in each.bad_orders)
     if all(plan.may_get_other_machines(each, [event]) for each in waiting):
-        verdict, why = Verdict.UNDETERMINED, OTHER_MACHINE
+        kind, why = Kind.GAP, OTHER_MACHINE
     reason = f"{shortage_sentence(counted.capacity, loss)} {why}"
     about = f"{counted.capacity.unit.capitalize()}/{loss.name}"
-    yield PropertyResult(name=CONVERGE, object_name=about, verdict=verdict, reason=reason, code="unschedulable")
+    yield PropertyResult(name=CONVERGE, object_name=about, code="unschedulable").with_evidence(
+        kind, Source.INPUT, reason
+    )

@@ -17,12 +17,12 @@ from clusterproof.checker.request.request import Request
 from clusterproof.checker.request.shared_traces import trace_with_request
 from clusterproof.checker.request.subject import Subject
 from clusterproof.checker.results.coverage import Coverage
+from clusterproof.checker.results.evidence import Evidence, Source
 from clusterproof.checker.results.result import CheckResult, Exploration, PropertyKey, PropertyResult
 from clusterproof.checker.results.stop_reason import StopReason
-from clusterproof.checker.results.verdict import Verdict
 from clusterproof.checker.running.unexplored import unexplored
 from clusterproof.checker.search.replay.replay import ReplayError
-from clusterproof.checker.search.shared.answers import Counterexample, EngineAnswer
+from clusterproof.checker.search.shared.answers import Counterexample, shown_by
 from clusterproof.checker.search.simulator import LimitError
 from clusterproof.checker.search.simulator.records import OwnActionError, StepLimitError
 from clusterproof.checker.search.walks.context import WalkContext
@@ -138,18 +138,15 @@ class Simulation:
 
     def result(self, found: Counterexample, events: Iterable[str] = ()) -> PropertyResult:
         """The verdict for a counterexample, with a trace that `replay` can run."""
-        answer = EngineAnswer(
-            instance=found.instance, verdict=Verdict.REFUTED, reason=found.says, counterexamples=(found,)
-        )
-        result = with_traces(self.compiled, answer, len(found.path.rows))
+        result = with_traces(self.compiled, shown_by([found], Source.SIMULATION), len(found.path.rows))
         traces = (trace_with_request(each, self.subject.request, self.subject) for each in result.traces)
         return attrs.evolve(result, traces=tuple(attrs.evolve(each, events=tuple(events)) for each in traces))
 
     def summary(
-        self, found: Iterable[PropertyResult], why_open: str, cut: StopReason, seed: int, profile: str
+        self, found: Iterable[PropertyResult], others: Evidence, cut: StopReason, seed: int, profile: str
     ) -> CheckResult:
-        """The result of all scenarios: some verdicts, and UNDETERMINED for every property."""
-        result = unexplored(attrs.evolve(self.subject, incomplete=why_open), self._compiled)
+        """The result of all scenarios: what they have found, and this evidence for every property."""
+        result = unexplored(self.subject, self._compiled, others)
         steps, runs = self.steps, self.runs
         coverage = Coverage(
             seed=seed,

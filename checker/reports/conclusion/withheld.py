@@ -18,6 +18,7 @@ from clusterproof.checker.reports.conclusion.expected import JudgedResult
 from clusterproof.checker.reports.conclusion.reason import Reason
 from clusterproof.checker.request.subject import Subject
 from clusterproof.checker.results.cell import EventCell
+from clusterproof.checker.results.evidence import Kind, Source
 from clusterproof.checker.results.reasons import Hindered, parts_of
 from clusterproof.checker.results.result import CheckResult, PropertyResult
 from clusterproof.checker.results.stop_reason import StoppedBy, stopped_by
@@ -72,7 +73,9 @@ def without_proofs_of(workloads: Collection[str], result: CheckResult) -> CheckR
 
 def unproved(one: PropertyResult, why: str) -> PropertyResult:
     """The result without its proof, if it has one."""
-    return evolve(one, verdict=None, reason=why, limits=()) if one.verdict is Verdict.PROVED else one
+    if one.verdict is not Verdict.PROVED:
+        return one
+    return evolve(one, limits=()).answered_instead(Kind.OUT_OF_SCOPE, Source.INPUT, why)
 
 
 def unproved_answer(answer: Answer, why: str, reason: Reason) -> Answer:

@@ -14,9 +14,9 @@ from attrs import field
 from clusterproof.checker import work_clock
 from clusterproof.checker.interrupts import immediate_interrupts, was_interrupted
 from clusterproof.checker.request.subject import Subject
+from clusterproof.checker.results.evidence import Source
 from clusterproof.checker.results.result import CheckResult, PropertyResult
 from clusterproof.checker.results.trace import Trace
-from clusterproof.checker.results.verdict import Verdict
 from clusterproof.checker.search.replay.pinned import properties_named
 from clusterproof.checker.search.replay.replay import ReplayError, steps_named
 from clusterproof.checker.search.shared.answers import Counterexample
@@ -47,10 +47,8 @@ def with_confirmation(result: CheckResult, subject: Subject, until: float) -> Ch
     confirmed = _confirmed_traces(subject.system, result.traces, until)
 
     def with_confirmed(one: PropertyResult) -> PropertyResult:
-        kept = tuple(trace for trace in one.traces if id(trace) in confirmed)
-        if one.traces and not kept:
-            return attrs.evolve(one, verdict=Verdict.UNDETERMINED, reason=NOT_CONFIRMED, traces=())
-        return attrs.evolve(one, traces=kept)
+        kept = (trace for trace in one.traces if id(trace) in confirmed)
+        return one.keeping(kept, Source.REPLAY, NOT_CONFIRMED) if one.traces else one
 
     return attrs.evolve(result, properties=tuple(map(with_confirmed, result.properties)))
 

@@ -7,6 +7,7 @@ from collections.abc import Collection
 import attrs
 
 from clusterproof.checker.results.cell import SIMULATED, CellKey, EventCell
+from clusterproof.checker.results.evidence import Kind, Source
 from clusterproof.checker.results.reasons import joined_reasons
 from clusterproof.checker.results.result import CheckResult, PropertyResult
 from clusterproof.checker.results.verdict import Verdict
@@ -21,7 +22,7 @@ def in_own_cells(one: PropertyResult, result: CheckResult, cells: Collection[Cel
     if len(own) < len(cells) or not all(trace.cells for trace in one.traces):
         return one
     if all(each.verdict is Verdict.PROVED for each in own):
-        return attrs.evolve(one, verdict=Verdict.PROVED, reason="", traces=())
+        return attrs.evolve(one, evidence=own[0].evidence, traces=())
     # A drain that another workload blocks hides these cells, and has the further fix that they need.
     events = {each.event for each in own if not _passes(each)}
     if traces := tuple(trace for trace in one.traces if any(event in events for _, event in trace.cells)):
@@ -30,24 +31,28 @@ def in_own_cells(one: PropertyResult, result: CheckResult, cells: Collection[Cel
         return one
     open_parts = [each for each in own if each.event in events] or own
     reason = joined_reasons(each.reason for each in open_parts)
-    return attrs.evolve(one, verdict=Verdict.UNDETERMINED, reason=reason, traces=())
+    is_sampled = not events and any(each.found_nothing for each in own)
+    kind = Kind.PASSED_SAMPLES if is_sampled else Kind.GAP
+    return attrs.evolve(one, traces=()).answered_instead(kind, Source.SEARCH, reason)
 
 
 def in_passed_cells(one: PropertyResult, first: CheckResult, result: CheckResult) -> PropertyResult:
-    """The verdict on a property in the cells that it passed in the first check. PROVED stands for no loss."""
+    """The verdict on a property in the cells that it passed in the first check. It has none if nothing is lost."""
     before = _parts(first, one.name)
     passed = {each.key for each in first.cells if _passes(before.get(each.key, each))}
     now = [each for key, each in _parts(result, one.name).items() if key in passed and one.key in each.keys]
     if any(each.verdict is Verdict.REFUTED for each in now):
         return attrs.evolve(one, traces=tuple(each for each in one.traces if not passed.isdisjoint(each.cells)))
-    verdict = Verdict.PROVED if all(map(_passes, now)) else Verdict.UNDETERMINED
-    return attrs.evolve(one, verdict=verdict, traces=())
+    if one.is_simulated:
+        return one
+    kind = Kind.OUT_OF_SCOPE if all(map(_passes, now)) else Kind.GAP
+    return attrs.evolve(one, traces=()).answered_instead(kind, Source.SEARCH)
 
 
 def _parts(result: CheckResult, property_name: str) -> dict[CellKey, EventCell]:
     """What each cell says about a property. A cell has no part for one that was only simulated."""
     simulated = {
-        each.key: EventCell(workload=each.workload, event=each.event, reason=each.why_simulated, limits=each.limits)
+        each.key: EventCell(workload=each.workload, event=each.event, limits=each.limits).explained(each.why_simulated)
         for each in result.cells
         if each.is_simulated
     }

@@ -7,7 +7,7 @@ from collections.abc import Iterable
 import attrs
 from attrs import field
 
-from clusterproof.checker.results.reasons import Disputed
+from clusterproof.checker.results.evidence import Kind, Source
 from clusterproof.checker.results.statistics import joined_statistics
 from clusterproof.checker.results.stop_reason import (
     ALL_DECIDED,
@@ -24,7 +24,7 @@ from clusterproof.checker.search.shared.time_left import TimeLeft
 from clusterproof.data_classes import define
 from clusterproof.runtime.instances import PropertyInstance
 
-CONTRADICTION = Disputed(
+CONTRADICTION = (
     "two searches contradict each other: one found a trace, which --out saves, and the other says that there is none. "
     "This is a bug in clusterproof; please report it, and check with --reductions off"
 )
@@ -106,7 +106,7 @@ class Searches:
         """End without another search. Undecided properties get this reason."""
         self.runs = [run for run in self.runs if run is not self.first]
         left = (each for each in self.answers.values() if each.verdict is Verdict.UNDETERMINED)
-        self.add(attrs.evolve(self.first, cut=why, answers=tuple(attrs.evolve(each, reason=why) for each in left)))
+        self.add(attrs.evolve(self.first, cut=why, answers=tuple(each.explained(why) for each in left)))
 
     def result(self) -> EngineRun:
         """The last search, with the answers of all."""
@@ -140,4 +140,4 @@ def joined_answer(earlier: EngineAnswer, later: EngineAnswer) -> EngineAnswer:
     )
     if both.verdict is Verdict.ERROR or earlier.verdict is later.verdict:
         return both
-    return attrs.evolve(both, verdict=Verdict.ERROR, reason=CONTRADICTION, needs="")
+    return attrs.evolve(both, needs="").with_evidence(Kind.CONTRADICTION, Source.SEARCH, CONTRADICTION)

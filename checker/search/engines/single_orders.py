@@ -15,9 +15,10 @@ from copy import copy
 import attrs
 
 from clusterproof.checker import work_clock
+from clusterproof.checker.results.evidence import Source
 from clusterproof.checker.results.stop_reason import StoppedBy, states_bound, stopped_by
 from clusterproof.checker.results.verdict import Verdict
-from clusterproof.checker.search.shared.answers import Counterexample, EngineAnswer, EngineRun
+from clusterproof.checker.search.shared.answers import Counterexample, EngineAnswer, EngineRun, shown_by
 from clusterproof.checker.search.shared.options import Engine, Options
 from clusterproof.errors import ImpureError, UserCodeError
 from clusterproof.runtime.compiled import Compiled
@@ -100,8 +101,4 @@ def replayed_refutation(
                 end = min(work_clock.now() + SHORTENING_SECONDS, until)
                 short = shrunk(context, real, end, interrupted, max_states=SHORTENING_STATES)
                 shown.append(attrs.evolve(short, shortest=False))
-    if not shown:
-        return None
-    return EngineAnswer(
-        instance=shown[0].instance, verdict=Verdict.REFUTED, reason=shown[0].says, counterexamples=tuple(shown)
-    )
+    return shown_by(shown, Source.RANDOM_RUNS) if shown else None

@@ -55,7 +55,7 @@ def with_error_traces(
                 path = run.with_small_numbers(run.shrunk(path)) if shrinks else path
                 traces += (run.trace(path),)
                 reasons[key] = located(run.error_after(path), path.steps)
-        made.append(attrs.evolve(result, reason=reasons.setdefault(key, result.reason), traces=traces))
+        made.append(attrs.evolve(result, traces=traces).explained(reasons.setdefault(key, result.reason)))
     return tuple(made)
 
 

@@ -10,6 +10,7 @@ from attrs import evolve, field
 
 from clusterproof.checker.interrupts import immediate_interrupts
 from clusterproof.checker.results.audit import Audit
+from clusterproof.checker.results.evidence import Evidence, Judged, Kind, Source
 from clusterproof.checker.results.reasons import NEVER_GIVEN, NO_CLAIM, Raised, StatesSeen, joined_reasons, parts_of
 from clusterproof.checker.results.reductions import Reduction
 from clusterproof.checker.results.result import SearchCounts
@@ -54,13 +55,10 @@ class Counterexample:
 
 
 @frozen(kw_only=True)
-class EngineAnswer:
+class EngineAnswer(Judged):
     """An engine's answer for one property instance."""
 
     instance: PropertyInstance
-    verdict: Verdict | None
-    """None if the property was not checked; `reason` then says why."""
-    reason: str = ""
     counterexamples: tuple[Counterexample, ...] = ()
     needs: str = ""
     """The action that the property needs and that never happened."""
@@ -71,6 +69,20 @@ class EngineAnswer:
     def using(self, *reductions: Reduction) -> EngineAnswer:
         """The same answer, from a search that used these reductions, too."""
         return evolve(self, reductions=self.reductions.union(reductions))
+
+
+def engine_answer(instance: PropertyInstance, kind: Kind, reason: str = "", needs: str = "") -> EngineAnswer:
+    """The answer of a search that has no trace to show."""
+    return EngineAnswer(instance=instance, evidence=(Evidence(kind, Source.SEARCH, reason),), needs=needs)
+
+
+def shown_by(found: Sequence[Counterexample], source: Source) -> EngineAnswer:
+    """The answer that some runs give: they refute their property, or they meet their goal."""
+    first = found[0]
+    answer = EngineAnswer(instance=first.instance, counterexamples=tuple(found))
+    if first.instance.prop.kind == "reachable":
+        return answer.with_evidence(Kind.WITNESS, source)
+    return answer.with_evidence(Kind.COUNTEREXAMPLE, source, first.says)
 
 
 @frozen(kw_only=True)
@@ -126,7 +138,7 @@ class EngineRun(SearchCounts):
         def replaced(reason: str) -> str:
             return joined_reasons(why if part == self.cut else part for part in parts_of(reason))
 
-        return evolve(self, cut=why, answers=tuple(evolve(each, reason=replaced(each.reason)) for each in self.answers))
+        return evolve(self, cut=why, answers=tuple(each.explained(replaced(each.reason)) for each in self.answers))
 
 
 FindLoop = Callable[[Finding], liveness.FairRun[Any] | None]
@@ -176,7 +188,7 @@ def answers(search: SearchState, findings: Sequence[Finding], find_loop: FindLoo
                     skipped = NO_TIME_FOR_LOOPS
         answer = _answer(search, finding, loops, growing)
         if answer.verdict is not Verdict.REFUTED and skipped and finding.kind in LIVENESS:
-            answer = EngineAnswer(instance=finding.instance, verdict=Verdict.UNDETERMINED, reason=skipped)
+            answer = engine_answer(finding.instance, Kind.GAP, skipped)
         if answer.verdict is Verdict.PROVED and finding.has_discarded_loop and search.beyond:
             answer = evolve(answer, limits=(Limit(LimitKind.DISCARDED_LOOP),))
         answers.append(answer)
@@ -190,41 +202,38 @@ def _answer(search: SearchState, finding: Finding, loops: Sequence[Counterexampl
     """
     instance = finding.instance
     shown = tuple(loops) or counterexamples_of(search, finding)
-    answer = partial(EngineAnswer, instance=instance)
-    witnessed = finding.kind == "reachable" and finding.settled
+    answer = partial(engine_answer, instance)
     if finding.error is not None:
         path = () if finding.error_location is None else finding.error_location.path(search).steps
-        return answer(verdict=Verdict.ERROR, reason=located(finding.error, path))
-    if witnessed:
-        return answer(verdict=Verdict.PROVED, counterexamples=shown)
-    if finding.kind != "reachable" and shown:
-        return answer(verdict=Verdict.REFUTED, reason=shown[0].says, counterexamples=shown)
+        return answer(Kind.FAILURE, located(finding.error, path))
+    if shown and (finding.kind != "reachable" or finding.settled):
+        return shown_by(shown, Source.SEARCH)
     if search.error is not None:
-        return answer(verdict=Verdict.ERROR, reason=error_of(search))
+        return answer(Kind.FAILURE, error_of(search))
     unfollowed = [each for each in search.exhausted if isinstance(each, UnsupportedStep)][:1]
     if search.cut is not None:
         met = finding.kind == "reachable" and finding.claims and finding.claims == finding.locations.keys()
         more = MAY_CLAIM_MORE if met else ""
         reasons = (*unfollowed, search.cut, StatesSeen(f"{search.states:,} states seen"), growing, more)
-        return answer(verdict=Verdict.UNDETERMINED, reason=joined_reasons(reasons))
+        return answer(Kind.GAP, joined_reasons(reasons))
     if unfollowed:
-        return answer(verdict=Verdict.UNDETERMINED, reason=str(unfollowed[0]))
+        return answer(Kind.GAP, str(unfollowed[0]))
     if search.exhausted:
         pools = ", ".join(search.exhausted)
-        return answer(verdict=Verdict.UNDETERMINED, reason=f"the pool {pools} ran out of ids; make it larger")
+        return answer(Kind.GAP, f"the pool {pools} ran out of ids; make it larger")
     idle = never_fired(search.compiled, search.fired, instance)
     if idle:
-        return answer(verdict=None, reason=f"{idle} never fired", needs=idle)
+        return answer(Kind.NO_CLAIM, f"{idle} never fired", needs=idle)
     if finding.vacuous:
-        return answer(verdict=None, reason=NEVER_GIVEN if finding.kind in RESPONSES else NO_CLAIM)
+        return answer(Kind.NO_CLAIM, NEVER_GIVEN if finding.kind in RESPONSES else NO_CLAIM)
     if finding.kind == "reachable":
         missing = sorted(finding.claims - finding.locations.keys())
         if not missing:
-            return answer(verdict=Verdict.PROVED, counterexamples=shown)
+            return shown_by(shown, Source.SEARCH)
         if search.beyond:
-            return answer(verdict=Verdict.UNDETERMINED, reason=_beyond(missing))
-        return answer(verdict=Verdict.REFUTED, reason=f"in no reachable state: {'; '.join(missing)}")
-    return answer(verdict=Verdict.PROVED)
+            return answer(Kind.GAP, _beyond(missing))
+        return answer(Kind.UNREACHABLE, f"in no reachable state: {'; '.join(missing)}")
+    return answer(Kind.PROOF)
 
 
 def _beyond(missing: Iterable[str]) -> str:

@@ -17,7 +17,7 @@ from clusterproof.checker.k8s.cluster.present.factors import obstacles_among
 from clusterproof.checker.k8s.cluster.present.health import is_overdue
 from clusterproof.checker.k8s.cluster.present.snapshot import LivePod, Snapshot
 from clusterproof.checker.results.contradiction import Contradiction
-from clusterproof.checker.results.verdict import Verdict
+from clusterproof.checker.results.evidence import Kind
 from clusterproof.data_classes import frozen
 from clusterproof.groups import grouped
 from clusterproof.models.kubernetes import api
@@ -114,7 +114,7 @@ def _holding(
         workloads=tuple(dict.fromkeys(str(each.workload) for each in held)),
         only_drains=True,
         nodes=frozenset(each.status.node for each in held),
-        verdict=Verdict.REFUTED if is_certain else Verdict.UNDETERMINED,
+        own_evidence=Kind.COUNTEREXAMPLE if is_certain else Kind.GAP,
     )
 
 
@@ -169,5 +169,5 @@ def waiting_budget(budget: str, nodes: Iterable[str]) -> Contradiction:
 def open_drain(codes: tuple[str, ...], about: str, text: str, nodes: Iterable[str] = ()) -> Contradiction:
     """The contradiction for something that may hold up a drain, and that no cell stands for."""
     return Contradiction(
-        codes=codes, about=about, text=text, only_drains=True, nodes=frozenset(nodes), verdict=Verdict.UNDETERMINED
+        codes=codes, about=about, text=text, only_drains=True, nodes=frozenset(nodes), own_evidence=Kind.GAP
     )

@@ -13,8 +13,8 @@ from clusterproof.checker.k8s.recovery.questions import asks_for_convergence
 from clusterproof.checker.results.account import AnsweredBy, Entry
 from clusterproof.checker.results.cell import NOT_ASKED, WORKER_LOST
 from clusterproof.checker.results.codes import ONLY_NODE, UNANSWERED
+from clusterproof.checker.results.evidence import Kind, Source
 from clusterproof.checker.results.result import CheckResult, PropertyResult
-from clusterproof.checker.results.verdict import Verdict
 from clusterproof.event_names import shown_event
 from clusterproof.groups import grouped
 from clusterproof.models.kubernetes.api.manifests import is_workload
@@ -74,7 +74,9 @@ def _unanswered(entries: Sequence[Entry]) -> PropertyResult:
         f"To pass anyway, add --accept={ref.name}:{UNANSWERED}."
     )
     name = drain_is_not_blocked.name if ref.kind == BUDGET else CONVERGE
-    return PropertyResult(name=name, object_name=str(ref), verdict=Verdict.UNDETERMINED, reason=reason, code=UNANSWERED)
+    return PropertyResult(name=name, object_name=str(ref), code=UNANSWERED).with_evidence(
+        Kind.GAP, Source.INPUT, reason
+    )
 
 
 def _lost_only_node(plan: EventPlan, result: CheckResult) -> Iterator[PropertyResult]:
@@ -82,4 +84,5 @@ def _lost_only_node(plan: EventPlan, result: CheckResult) -> Iterator[PropertyRe
     if is_asked and named_only_node(plan) and asks_for_convergence(plan.request):
         node = f"Node/{named_only_node(plan)}"
         reason = f"No pod runs without {node}, because no other node is up. Add a node, or add --accept={ONLY_NODE}."
-        yield PropertyResult(name=CONVERGE, object_name=node, verdict=Verdict.REFUTED, reason=reason, code=ONLY_NODE)
+        lost = PropertyResult(name=CONVERGE, object_name=node, code=ONLY_NODE)
+        yield lost.with_evidence(Kind.COUNTEREXAMPLE, Source.INPUT, reason)

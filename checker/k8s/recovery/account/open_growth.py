@@ -6,6 +6,7 @@ from clusterproof.checker.k8s.recovery.plan import EventPlan
 from clusterproof.checker.k8s.recovery.room.growth import OTHER_MACHINE
 from clusterproof.checker.results.cell import EventCell, joined_cell
 from clusterproof.checker.results.contradicted import cell_without_proof
+from clusterproof.checker.results.evidence import Kind, Source
 from clusterproof.checker.results.result import CheckResult, PropertyResult
 from clusterproof.checker.results.trace import Trace
 from clusterproof.checker.results.verdict import Verdict
@@ -46,9 +47,7 @@ def _without_doubtful_shortages(plan: EventPlan, result: CheckResult) -> CheckRe
     taken_back = before - {(one.key, cell) for one in refuted for each in kept[id(one)] for cell in each.cells}
 
     def of_property(one: PropertyResult) -> PropertyResult:
-        if kept.get(id(one)) == ():
-            return attrs.evolve(one, verdict=Verdict.UNDETERMINED, reason=OTHER_MACHINE, traces=())
-        return attrs.evolve(one, traces=kept.get(id(one), one.traces))
+        return one.keeping(kept[id(one)], Source.MODEL, OTHER_MACHINE) if id(one) in kept else one
 
     def of_part(part: EventCell) -> EventCell:
         if (
@@ -56,7 +55,7 @@ def _without_doubtful_shortages(plan: EventPlan, result: CheckResult) -> CheckRe
             and part.keys
             and taken_back.issuperset((key, part.key) for key in part.keys)
         ):
-            return attrs.evolve(part, verdict=Verdict.UNDETERMINED, reason=OTHER_MACHINE)
+            return part.with_evidence(Kind.DOUBT_ABOUT_TRACES, Source.MODEL, OTHER_MACHINE)
         return part
 
     changed = {cell for _, cell in taken_back}

@@ -20,6 +20,7 @@ from clusterproof.checker.k8s.recovery.scenarios.starts import Starts
 from clusterproof.checker.k8s.recovery.scenarios.written import WrittenCluster, WrittenGroup
 from clusterproof.checker.k8s.recovery.variants import within_the_allowance
 from clusterproof.checker.results.cell import CellKey, EventCell, joined_cell
+from clusterproof.checker.results.evidence import Evidence, Kind, Source
 from clusterproof.checker.results.result import CheckResult, PropertyResult
 from clusterproof.checker.results.scenarios import PlayedScenarios
 from clusterproof.checker.results.stop_reason import INTERRUPTED, share_of
@@ -150,11 +151,10 @@ def _without_proofs(
     for cell in (each for each in result.cells if each.key in reasons and _passes(each)):
         names = [each.property_name for each in cell.parts]
         name = CONVERGE if CONVERGE in names else next(iter(names), CONVERGE)
-        one = PropertyResult(
-            name=name, object_name=cell.workload, verdict=Verdict.UNDETERMINED, reason=reasons[cell.key]
-        )
+        gap = Evidence(Kind.GAP, Source.SIMULATION, reasons[cell.key])
+        one = PropertyResult(name=name, object_name=cell.workload, evidence=(gap,))
         results.append(one)
-        parts.append(attrs.evolve(cell, verdict=one.verdict, reason=one.reason, keys=(one.key,), parts=()))
+        parts.append(attrs.evolve(cell, evidence=one.evidence, keys=(one.key,), parts=()))
     return results, parts
 
 

@@ -17,6 +17,7 @@ from clusterproof.checker.k8s.recovery.plan import EventPlan, WorkloadGroup
 from clusterproof.checker.k8s.recovery.questions import Question
 from clusterproof.checker.request.request import Request
 from clusterproof.checker.request.subject import Subject
+from clusterproof.checker.results.evidence import Kind, Source
 from clusterproof.checker.results.reasons import ONLY_SIMULATED, joined_reasons, parts_of
 from clusterproof.checker.results.result import CheckResult, PropertyKey, PropertyResult
 from clusterproof.checker.results.stop_reason import StoppedBy, StopReason, stopped_by
@@ -143,6 +144,7 @@ def limits_in(system: System[Any], instances: Iterable[PropertyInstance]) -> Cal
 def only_simulated(one: PropertyResult, limits: Sequence[Limit], reason: str) -> PropertyResult:
     """What would void a proof also voids a simulation. Otherwise a workload would pass by being large."""
     one = attrs.evolve(one, limits=tuple(dict.fromkeys(limits)))
+    one = one.answered_instead(Kind.PASSED_SIMULATIONS, Source.SIMULATION, reason)
     if voiding := [str(each) for each in one.limits if each.kind.effect is Effect.VOIDS]:
-        return attrs.evolve(one, verdict=Verdict.UNDETERMINED, reason=joined_reasons(voiding), is_simulated=False)
-    return attrs.evolve(one, verdict=None, reason=reason, is_simulated=True)
+        return one.with_evidence(Kind.GAP, Source.MODEL, joined_reasons(voiding))
+    return one

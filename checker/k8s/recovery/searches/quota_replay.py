@@ -18,6 +18,7 @@ from clusterproof.checker.k8s.recovery.plan import EventPlan, WorkloadGroup
 from clusterproof.checker.k8s.recovery.questions import Question
 from clusterproof.checker.k8s.recovery.variants import deployed, within_the_allowance
 from clusterproof.checker.request.request import PLACEMENT
+from clusterproof.checker.results.evidence import Source
 from clusterproof.checker.results.result import CheckResult, PropertyResult
 from clusterproof.checker.results.trace import Trace
 from clusterproof.checker.results.verdict import Verdict
@@ -51,7 +52,7 @@ class QuotaReplay:
                 return one
             runs = [] if one.key in keys else [*filter(None, map(self._repeated, one.traces))]
             if not runs:
-                return attrs.evolve(one, verdict=Verdict.UNDETERMINED, reason=NEEDS_THE_QUOTA, traces=())
+                return one.keeping((), Source.REPLAY, NEEDS_THE_QUOTA)
             return attrs.evolve(runs[0], traces=tuple(trace for each in runs for trace in each.traces))
 
         return attrs.evolve(result, properties=tuple(map(judge, result.properties)))

@@ -8,6 +8,7 @@ from clusterproof.checker.k8s.recovery.caveats.lost_zones import limits_of_zones
 from clusterproof.checker.k8s.recovery.plan import EventPlan
 from clusterproof.checker.k8s.recovery.searches.large_searches import limits_in, only_simulated
 from clusterproof.checker.k8s.simulator.simulation import Simulation
+from clusterproof.checker.results.evidence import Evidence, Kind, Source
 from clusterproof.checker.results.reasons import NEVER_SEARCHED
 from clusterproof.checker.results.result import CheckResult, Exploration, PropertyResult
 from clusterproof.checker.results.stop_reason import StopReason
@@ -22,7 +23,7 @@ UNFINISHED = StopReason("The simulation of this event did not finish.")
 def simulated_result(plan: EventPlan, simulation: Simulation, event: str) -> CheckResult:
     """What holds for the properties that no run has broken, after all runs were begun."""
     subject, doubt = simulation.subject, _doubt(plan, simulation)
-    result = unexplored(attrs.evolve(subject, incomplete=doubt or NEVER_SEARCHED), simulation.compiled)
+    result = unexplored(subject, simulation.compiled, Evidence(Kind.GAP, Source.SIMULATION, doubt or NEVER_SEARCHED))
     of_system = limits_in(subject.system, simulation.open_instances)
     of_event = Limit(LimitKind.NO_SEARCH, detail=event), *limits_of_zones(subject.system.initial_states[0].scope)
 

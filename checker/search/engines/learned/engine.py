@@ -18,6 +18,7 @@ import attrs
 from attrs import field
 
 from clusterproof.checker import work_clock
+from clusterproof.checker.results.evidence import Kind
 from clusterproof.checker.results.statistics import joined_statistics
 from clusterproof.checker.results.stop_reason import FIRST_REFUTATION, INTERRUPTED, NO_TIME, StoppedBy, stopped_by
 from clusterproof.checker.results.verdict import Verdict
@@ -38,7 +39,7 @@ from clusterproof.checker.search.engines.learned.orbits.property_families import
     without_ids_of,
 )
 from clusterproof.checker.search.engines.learned.splitting import run_split
-from clusterproof.checker.search.shared.answers import EngineAnswer, EngineRun
+from clusterproof.checker.search.shared.answers import EngineAnswer, EngineRun, engine_answer
 from clusterproof.checker.search.shared.monitor import LIVENESS, needs_every_state
 from clusterproof.checker.search.shared.options import Options
 from clusterproof.checker.search.shared.rows import JoinedRows
@@ -105,10 +106,7 @@ class _Rounds:
             pending = [instance for instance in self.properties if instance not in self.answers]
             over = self._reason_to_stop()
             if over:
-                left = {
-                    instance: EngineAnswer(instance=instance, verdict=Verdict.UNDETERMINED, reason=over)
-                    for instance in pending
-                }
+                left = {instance: engine_answer(instance, Kind.GAP, over) for instance in pending}
                 self.answers |= left
                 break
             if pending or not self.runs:

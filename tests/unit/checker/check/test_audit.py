@@ -27,6 +27,7 @@ from clusterproof.checker.check import check_system
 from clusterproof.checker.check.complete import with_audit
 from clusterproof.checker.check.selection import instances_of, result_for, selected
 from clusterproof.checker.render.text import trace_text
+from clusterproof.checker.results.evidence import Kind, Source
 from clusterproof.checker.results.reductions import Reduction
 from clusterproof.checker.results.result import CheckResult
 from clusterproof.checker.results.verdict import Verdict
@@ -87,7 +88,8 @@ def audit_of(system: System[Any], bounds: Bounds | None = None) -> CheckResult:
     property_instances = instances_of(Compiled(system), selected(system, None))
     used = frozenset({Reduction.SYMMETRY})
     proofs = tuple(
-        attrs.evolve(result_for(instance, Verdict.PROVED, ""), reductions=used) for instance in property_instances
+        attrs.evolve(result_for(instance).with_evidence(Kind.PROOF, Source.SEARCH), reductions=used)
+        for instance in property_instances
     )
     return with_audit(CheckResult(engine="learned", timing="timed", properties=proofs), system, bounds or Bounds())
 

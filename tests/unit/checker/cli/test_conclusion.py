@@ -5,6 +5,7 @@ from typing import get_args
 import pytest
 from hypothesis import given
 from hypothesis import strategies as st
+from support.harness.evidence import giving
 
 from clusterproof.checker.reports.conclusion.answers import Answer, State
 from clusterproof.checker.reports.conclusion.deciding import Order, conclude
@@ -52,7 +53,8 @@ def test_a_proof_hides_no_weaker_pass():
 def test_the_exit_code_of_a_result_agrees(verdicts, fail_on):
     """The released `CheckResult.exit_code` and the conclusion judge verdicts alike."""
     answers = [
-        plain_answer(PropertyResult(name="a", verdict=each), is_allowed=fail_on == "refuted") for each in verdicts
+        plain_answer(PropertyResult(name="a", evidence=giving(each)), is_allowed=fail_on == "refuted")
+        for each in verdicts
     ]
 
     assert conclude(answers, (), Order.CHECK).exit_code == exit_code(verdicts, fail_on)

@@ -7,6 +7,7 @@ from typing import Any
 
 import pytest
 from attrs import evolve
+from support.harness.evidence import giving
 
 from clusterproof import Map, System
 from clusterproof.assumption_kinds import BudgetAssumption, SpecificAssumption
@@ -44,7 +45,9 @@ def trace(name: str, workload: str = "web", steps: int = 30, change: str = "set 
 def refuted(name: str, *workloads: str) -> list[PropertyResult]:
     """Return a refuted property for each workload."""
     return [
-        PropertyResult(name=name, object_name=f"Service/{w}", verdict=Verdict.REFUTED, traces=(trace(name, w),))
+        PropertyResult(
+            name=name, object_name=f"Service/{w}", evidence=giving(Verdict.REFUTED), traces=(trace(name, w),)
+        )
         for w in workloads
     ]
 
@@ -87,7 +90,7 @@ def screen(*properties: PropertyResult, **more: Any) -> list[str]:
 
 def test_findings_come_first() -> None:
     """The report begins with what is refuted, expected, happened and to be changed, and ends with the exit code."""
-    lines = screen(PropertyResult(name="calm", verdict=Verdict.PROVED), *refuted("answers", "web"))
+    lines = screen(PropertyResult(name="calm", evidence=giving(Verdict.PROVED)), *refuted("answers", "web"))
 
     assert lines[:3] == [
         "REFUTED     answers   Service/web",
@@ -106,7 +109,9 @@ def test_findings_come_first() -> None:
 )
 def test_a_bound_is_blamed_only_if_there_was_one(incomplete: str, advised: bool) -> None:
     """A search without the bound is proposed only if a bound kept the initial states unknown."""
-    lines = screen(PropertyResult(name="calm", verdict=Verdict.UNDETERMINED, reason=incomplete), incomplete=incomplete)
+    lines = screen(
+        PropertyResult(name="calm", evidence=giving(Verdict.UNDETERMINED, incomplete)), incomplete=incomplete
+    )
 
     assert any("search without this bound" in line for line in lines) is advised
 
@@ -114,7 +119,7 @@ def test_a_bound_is_blamed_only_if_there_was_one(incomplete: str, advised: bool)
 def test_a_first_look_is_not_all() -> None:
     """If the time was over after the first look at the whole system, the report does not say that all was searched."""
     reason = "the bound of 20 seconds"
-    opened = PropertyResult(name="calm", verdict=Verdict.UNDETERMINED, reason=reason)
+    opened = PropertyResult(name="calm", evidence=giving(Verdict.UNDETERMINED, reason))
     lines = screen(opened, cut=states_bound(9), first_look=True)
 
     assert f"  searched  9 states in 0.0 s (incomplete: {reason})" in lines
@@ -133,7 +138,7 @@ def test_one_cause_is_told_once() -> None:
 def test_changes_that_differ_by_labels_are_told_once() -> None:
     """A fix for one field of several objects is told once, even if each selects its pods by its own labels."""
     traces = [trace("answers", name, change=f"add {{app: {name}}}") for name in ("web", "cart")]
-    lines = screen(PropertyResult(name="answers", verdict=Verdict.REFUTED, traces=tuple(traces)))
+    lines = screen(PropertyResult(name="answers", evidence=giving(Verdict.REFUTED), traces=tuple(traces)))
 
     said = " ".join(" ".join(lines).split())
     assert "Deployment/web: add {app: web} Also change spec of Deployment/cart (k8s/cart.yaml:3)" in said
@@ -142,7 +147,7 @@ def test_changes_that_differ_by_labels_are_told_once() -> None:
 def test_the_simplest_counterexample_comes_first() -> None:
     """A counterexample without a fault is told before one that needs a fault."""
     calm = evolve(trace("calm"), steps=trace("calm").steps[:3])
-    simple = PropertyResult(name="calm", object_name="Service/web", verdict=Verdict.REFUTED, traces=(calm,))
+    simple = PropertyResult(name="calm", object_name="Service/web", evidence=giving(Verdict.REFUTED), traces=(calm,))
 
     assert screen(*refuted("answers", "web"), simple)[0] == "REFUTED     calm   Service/web"
 
@@ -150,7 +155,7 @@ def test_the_simplest_counterexample_comes_first() -> None:
 def test_a_property_has_one_verdict() -> None:
     """A property that is REFUTED for one object is not UNDETERMINED, too, and no property is UNDETERMINED twice."""
     open_ones = [
-        PropertyResult(name=name, verdict=Verdict.UNDETERMINED, reason=reason)
+        PropertyResult(name=name, evidence=giving(Verdict.UNDETERMINED, reason))
         for name in ("answers", "calm")
         for reason in ("no time", "no memory")
     ]
@@ -174,7 +179,7 @@ def test_an_answer_fits_one_screen(count: int, is_cluster: bool) -> None:
 def test_what_has_no_answer_says_what_to_do() -> None:
     """An UNDETERMINED property is shown with its reason and a command that continues."""
     reasons = [joined_reasons([seconds_bound(5), StatesSeen(f"{count} states seen")]) for count in (10, 99)]
-    open_ones = [PropertyResult(name="calm", verdict=Verdict.UNDETERMINED, reason=reason) for reason in reasons]
+    open_ones = [PropertyResult(name="calm", evidence=giving(Verdict.UNDETERMINED, reason)) for reason in reasons]
     lines = screen(*open_ones, cut=seconds_bound(5))
 
     assert lines[:2] == ["UNDETERMINED  calm", "  reason    the search stopped at the bound of 5 seconds"]
@@ -184,7 +189,7 @@ def test_what_has_no_answer_says_what_to_do() -> None:
 def test_assumptions_are_chosen_by_their_kind() -> None:
     """The first screen shows specific assumptions and counts the general ones, whatever words they begin with."""
     assumptions = ("budget cuts are rare", BudgetAssumption("budget crash: 1"), SpecificAssumption("disks are local"))
-    lines = screen(PropertyResult(name="calm", verdict=Verdict.PROVED), assumptions=assumptions)
+    lines = screen(PropertyResult(name="calm", evidence=giving(Verdict.PROVED)), assumptions=assumptions)
 
     assert "  assumed   disks are local" in lines
     assert "  details   Add -v to see every verdict and 1 assumption." in lines
@@ -192,14 +197,16 @@ def test_assumptions_are_chosen_by_their_kind() -> None:
 
 def test_every_undetermined_property_is_counted() -> None:
     """Properties whose reasons do not fit on the first screen are still named."""
-    lines = screen(*(PropertyResult(name=name, verdict=Verdict.UNDETERMINED, reason=f"no {name}") for name in "abcde"))
+    lines = screen(
+        *(PropertyResult(name=name, evidence=giving(Verdict.UNDETERMINED, f"no {name}")) for name in "abcde")
+    )
 
     assert "UNDETERMINED  2 more, shown with -v: d, e" in lines
 
 
 def test_an_error_keeps_its_reason() -> None:
     """Only the number of states is removed from a reason, and not a message that ends with the same word."""
-    lines = screen(PropertyResult(name="calm", verdict=Verdict.ERROR, reason="ValueError: never seen"))
+    lines = screen(PropertyResult(name="calm", evidence=giving(Verdict.ERROR, "ValueError: never seen")))
 
     assert "  reason    ValueError: never seen" in lines
 
@@ -207,7 +214,7 @@ def test_an_error_keeps_its_reason() -> None:
 def test_what_a_refutation_left_open_says_what_to_do() -> None:
     """A check that ended a while after its first refutation can be repeated with more time for the rest."""
     reason = more_seconds_over(60)
-    open_one = PropertyResult(name="calm", verdict=Verdict.UNDETERMINED, reason=reason)
+    open_one = PropertyResult(name="calm", evidence=giving(Verdict.UNDETERMINED, reason))
     lines = screen(*refuted("answers", "web"), open_one, cut=reason)
 
     assert "  reason    stopped 60 seconds after the first refutation" in lines
@@ -217,7 +224,7 @@ def test_what_a_refutation_left_open_says_what_to_do() -> None:
 def test_more_time_is_no_advice_where_a_field_grows() -> None:
     """A search that a counter keeps from ending is not to be repeated with more time."""
     reason = joined_reasons([seconds_bound(5), Growth("n grows")])
-    lines = screen(PropertyResult(name="calm", verdict=Verdict.UNDETERMINED, reason=reason), cut=seconds_bound(5))
+    lines = screen(PropertyResult(name="calm", evidence=giving(Verdict.UNDETERMINED, reason)), cut=seconds_bound(5))
 
     assert any("n grows" in line for line in lines)
     assert not any("search for up to an hour" in line for line in lines)
@@ -235,7 +242,7 @@ def test_more_time_is_no_advice_where_a_field_grows() -> None:
 )
 def test_a_cluster_gets_a_higher_bound_only_if_that_helps(reason: str, is_advised: bool) -> None:
     """A missing verdict has its reason, and names --bound if a longer search can give the answer."""
-    open_one = PropertyResult(name="calm", verdict=Verdict.UNDETERMINED, reason=reason)
+    open_one = PropertyResult(name="calm", evidence=giving(Verdict.UNDETERMINED, reason))
 
     (found,) = check_diagnostics(report(open_one, cut=reason, is_cluster=True))
 
@@ -246,7 +253,7 @@ def test_a_cluster_gets_a_higher_bound_only_if_that_helps(reason: str, is_advise
 
 def test_one_cause_in_a_cluster_is_one_error() -> None:
     """Objects that violate the same claim share an error with both places, and the property has no second verdict."""
-    open_one = PropertyResult(name="answers", verdict=Verdict.UNDETERMINED, reason="no time")
+    open_one = PropertyResult(name="answers", evidence=giving(Verdict.UNDETERMINED, "no time"))
 
     (found,) = check_diagnostics(report(*refuted("answers", "web", "cart"), open_one, is_cluster=True))
 

@@ -12,6 +12,7 @@ from clusterproof import Bounds
 from clusterproof.checker.answering.resolving import resolve
 from clusterproof.checker.request.request import Request
 from clusterproof.checker.request.subject import Preparation
+from clusterproof.checker.results.evidence import Kind, Source
 from clusterproof.checker.results.result import CheckResult, Exploration, PropertyResult
 from clusterproof.checker.results.stop_reason import INTERRUPTED
 from clusterproof.checker.results.verdict import Verdict
@@ -22,23 +23,22 @@ PROVED, REFUTED, UNDETERMINED, ERROR = Verdict.PROVED, Verdict.REFUTED, Verdict.
 
 
 @pytest.mark.parametrize(
-    ("made", "left"),
+    ("kind", "left"),
     [
-        ({"verdict": PROVED}, UNDETERMINED),
-        ({"verdict": REFUTED}, REFUTED),
-        ({"verdict": ERROR}, ERROR),
-        ({"verdict": PROVED, "kind": "reachable"}, PROVED),
-        ({"verdict": REFUTED, "kind": "reachable"}, UNDETERMINED),
-        ({"verdict": None, "vacuous": True}, UNDETERMINED),
-        ({"verdict": None, "needs": "drain"}, None),
+        (Kind.PROOF, UNDETERMINED),
+        (Kind.COUNTEREXAMPLE, REFUTED),
+        (Kind.FAILURE, ERROR),
+        (Kind.WITNESS, PROVED),
+        (Kind.UNREACHABLE, UNDETERMINED),
+        (Kind.NO_CLAIM, UNDETERMINED),
+        (Kind.OUT_OF_SCOPE, None),
     ],
 )
-def test_only_what_was_found_counts(made: dict[str, Any], left: Verdict | None) -> None:
+def test_only_what_was_found_counts(kind, left) -> None:
     """Without all initial states, PROVED becomes UNDETERMINED, but counterexamples and witnesses stay."""
     explored = Exploration(states=1, transitions=0, stuttering=0, depth=0, seconds=0.1)
-    whole = CheckResult(
-        engine="reference", timing="timed", properties=(PropertyResult(name="p", **made),), explorations=(explored,)
-    )
+    one = PropertyResult(name="p").with_evidence(kind, Source.SEARCH)
+    whole = CheckResult(engine="reference", timing="timed", properties=(one,), explorations=(explored,))
     found = without_proofs(whole, "interrupted")
 
     assert found.properties[0].verdict is left

@@ -5,6 +5,7 @@ from __future__ import annotations
 import pickle
 
 import pytest
+from support.harness.evidence import giving
 
 from clusterproof.checker.results.reasons import joined_reasons
 from clusterproof.checker.results.result import CheckResult, Exploration, PropertyResult
@@ -34,7 +35,7 @@ def result(*properties: PropertyResult, cut: str | None = None) -> CheckResult:
 def test_the_gravest_part_decides(parts: list[Verdict | None], verdict: Verdict | None, reason: str) -> None:
     """The worst verdict of the parts counts, with its reason; parts that were not checked are ignored."""
     made = [
-        PropertyResult(name="p", object_name="o", verdict=each, reason="" if each is PROVED else f"reason {number}")
+        PropertyResult(name="p", object_name="o", evidence=giving(each, "" if each is PROVED else f"reason {number}"))
         for number, each in enumerate(parts)
     ]
     (one,) = joined(result(*made)).properties
@@ -44,14 +45,16 @@ def test_the_gravest_part_decides(parts: list[Verdict | None], verdict: Verdict 
 
 def test_objects_stay_apart() -> None:
     """Only parts about the same object are combined."""
-    both = [PropertyResult(name="p", object_name=each, verdict=PROVED) for each in ("a", "b", "a")]
+    both = [PropertyResult(name="p", object_name=each, evidence=giving(PROVED)) for each in ("a", "b", "a")]
 
     assert [one.object_name for one in joined(result(*both)).properties] == ["a", "b"]
 
 
 def test_a_bound_is_named_as_it_was_given() -> None:
     """A bound is reported with its original seconds, even if earlier phases have used some of them."""
-    made = PropertyResult(name="p", verdict=UNDETERMINED, reason=joined_reasons([seconds_bound(9.5), "7 states seen"]))
+    made = PropertyResult(
+        name="p", evidence=giving(UNDETERMINED, joined_reasons([seconds_bound(9.5), "7 states seen"]))
+    )
     cut = pickle.loads(pickle.dumps(quoting("a sample, ", seconds_bound(9.5))))
     found = with_whole_bound(result(made, cut=cut), 10.0)
 

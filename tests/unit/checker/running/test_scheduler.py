@@ -12,6 +12,7 @@ from types import SimpleNamespace
 
 import pytest
 from attrs import define, field, frozen
+from support.harness.evidence import giving
 
 from clusterproof.checker import work_clock
 from clusterproof.checker.interrupts import deferred_interrupts
@@ -69,7 +70,7 @@ class Made:
         return self
 
     def _result(self, verdict, cut):
-        one = PropertyResult(name=self.name, kind="always", doc=str(os.getpid()), verdict=verdict, reason=cut or "")
+        one = PropertyResult(name=self.name, kind="always", doc=str(os.getpid()), evidence=giving(verdict, cut or ""))
         seen = Exploration(states=1, transitions=0, stuttering=0, depth=0, seconds=0.0, cut=cut)
         result = CheckResult(engine="made", timing="timed", properties=(one,), explorations=(seen,))
         return GroupResult(result=result, initial_states=1, incomplete="", independence_property="")

@@ -4,6 +4,7 @@ from __future__ import annotations
 
 import attrs
 import pytest
+from support.harness.evidence import giving
 from support.systems.small import done_is_done, nothing_is_lost, shop
 
 from clusterproof import Claims, Component, System, always, claim, require, state
@@ -22,7 +23,7 @@ def after_a_refutation(monkeypatch, verdict: Verdict | None, reason: str = "", *
         run = choice.run_reference(compiled, property_instances, options)
         refuted, other = run.answers
         return attrs.evolve(
-            run, answers=(EngineAnswer(instance=refuted.instance, verdict=verdict, reason=reason), other)
+            run, answers=(EngineAnswer(instance=refuted.instance, evidence=giving(verdict, reason)), other)
         )
 
     monkeypatch.setattr(choice, "SMALL_STATES", 8)
@@ -83,7 +84,7 @@ def test_an_engine_that_loses_states_proves_nothing(limit, high, monkeypatch):
 
     def loses_states(compiled, instances, options):
         run = choice.run_reference(compiled, instances, options.with_at_most(30))
-        proofs = (EngineAnswer(instance=each.instance, verdict=Verdict.PROVED) for each in run.answers)
+        proofs = (EngineAnswer(instance=each.instance, evidence=giving(Verdict.PROVED)) for each in run.answers)
         return attrs.evolve(run, answers=tuple(proofs), cut=None)
 
     monkeypatch.setattr(choice, "SMALL_STATES", 8)

@@ -6,6 +6,7 @@ from typing import Any
 
 import attrs
 import pytest
+from support.harness.evidence import giving
 from support.systems.language import A, House, system_of
 from support.systems.small import (
     a_job_may_be_lost,
@@ -107,7 +108,7 @@ def tampered(**changes: Any) -> Any:
         ({"marks": lambda _: frozenset({"never"})}, "only one of them met a job is retried, never"),
         ({"exhausted": lambda _: ("pool",)}, "they ran out of ids in different pools"),
         (
-            {"answers": lambda all_: tuple(attrs.evolve(a, verdict=Verdict.PROVED) for a in all_)},
+            {"answers": lambda all_: tuple(attrs.evolve(a, evidence=giving(Verdict.PROVED)) for a in all_)},
             "for nothing-is-lost they say PROVED ('no job is lost' in 2 steps) and REFUTED",
         ),
         (
