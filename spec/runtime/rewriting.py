@@ -166,9 +166,11 @@ def definition(function: FunctionType) -> ast.FunctionDef | None:
 def parsed(function: FunctionType) -> ast.stmt | None:
     """The statement in the file where a function begins; None if its source is unknown."""
     try:
-        lines, number = inspect.getsourcelines(function.__code__)
+        # `getsourcelines` would follow `__wrapped__`, and for a code object it looks at the path of every module.
+        in_file, start = inspect.findsource(function)
+        lines = inspect.getblock(in_file[start:])
         indented = lines[0][0].isspace()  # lines and columns stay as in the file
-        tree: Any = ast.parse("\n" * (number - 1 - indented) + "if True:\n" * indented + "".join(lines))
+        tree: Any = ast.parse("\n" * (start - indented) + "if True:\n" * indented + "".join(lines))
     except OSError, TypeError, SyntaxError, ValueError:
         return None
     first: ast.stmt = tree.body[0].body[0] if indented else tree.body[0]
