@@ -5,7 +5,6 @@ from __future__ import annotations
 from enum import Enum
 
 from clusterproof.data_classes import frozen
-from clusterproof.event_names import shown_event
 from clusterproof.wording import capitalized
 
 
@@ -310,8 +309,6 @@ _OF_THE_INPUT = {
     LimitKind.ONLY_NODE: "you cannot lose your only {detail}",
 }
 """The kinds that hold for a whole input, each with its few words on the first screen."""
-_OF_AN_EVENT = (LimitKind.ONLY_SIMULATED, LimitKind.NO_SEARCH, LimitKind.IMPOSSIBLE_EVENT)
-"""The kinds whose detail is the name of an event."""
 
 
 @frozen
@@ -354,8 +351,7 @@ class Limit:
         return self._completed(self.kind.sentence)
 
     def _completed(self, text: str) -> str:
-        detail = shown_event(self.detail) if self.kind in _OF_AN_EVENT else self.detail
-        sentences = [f"{text.format(about=self.about, detail=detail)}.", self.advice, self.annotation_advice]
+        sentences = [f"{text.format(about=self.about, detail=self.detail)}.", self.advice, self.annotation_advice]
         if self.others:
             sentences.append(f"The same applies to {self.others}.")
         return " ".join(filter(None, sentences))

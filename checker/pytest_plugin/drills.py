@@ -24,6 +24,7 @@ from clusterproof.checker.render.escape import printable
 from clusterproof.checker.reports.conclusion.gaps import omission_gaps
 from clusterproof.checker.reports.terminal.progress import ProgressLine
 from clusterproof.checker.request.request import Request
+from clusterproof.checker.results.event_names import stored_event
 from clusterproof.checker.search.processes.tasks import cores
 from clusterproof.checker.testing import PropertyFailed
 from clusterproof.data_classes import define
@@ -53,7 +54,7 @@ def drill_items(parent: pytest.File, request: Request) -> Iterator[pytest.Item]:
     events = [each for each in drill.plan.events if drill.plan.are_named or each.suspect is None]  # the rest only warn
     for service in drill.plan.services:
         for event in events:
-            name = printable(f"{event.name}[{service}]")
+            name = printable(f"{stored_event(event.name)}[{service}]")
             yield DrillItem.from_parent(parent, name=name, drill=drill, service=service, event=event)
     cells = {(service, event.name) for service in drill.plan.services for event in events}
     failures = partial(_other_failures, drill, cells)

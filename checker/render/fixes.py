@@ -6,7 +6,6 @@ from collections.abc import Sequence
 
 from clusterproof.checker.results.trace import Trace
 from clusterproof.checker.results.trial import Effect, Trial
-from clusterproof.event_names import shown_event, shown_events
 from clusterproof.suggested_changes import SuggestedChange
 from clusterproof.wording import listed, series, some_of, with_full_stop
 
@@ -57,7 +56,7 @@ def trial_text(trial: Trial, property_name: str, objects: Sequence[str]) -> str:
     change = "this change" if count == 1 else "these changes"
     whose = f" for {some_of(dict.fromkeys(objects), MAX_NAMES)}" if objects else ""
     if trial.events:
-        whose += f" after {series(shown_events(trial.events))}"
+        whose += f" after {series(trial.events)}"
     refuted = f"{series(trial.properties)} {'are' if len(trial.properties) > 1 else 'is'}" if trial.properties else ""
     reason = f": {with_full_stop(trial.reason)}" if trial.reason else "."
     runs = "simulations of the same events"
@@ -89,7 +88,6 @@ def _reservations(trial: Trial, property_name: str) -> str:
 def _cells_text(trial: Trial, objects: Sequence[str]) -> str:
     """The cells that are still refuted. Their workloads are named unless the line is about only that one."""
     names = (
-        shown_event(each.event) + ("" if {each.workload} == {*objects} else f" of {each.workload}")
-        for each in trial.still_refuted
+        each.event + ("" if {each.workload} == {*objects} else f" of {each.workload}") for each in trial.still_refuted
     )
     return listed(names, MAX_NAMES)

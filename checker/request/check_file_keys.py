@@ -7,8 +7,8 @@ from typing import Any, get_args
 
 from clusterproof.checker.request.bound_keys import BOUNDS, Schema
 from clusterproof.checker.request.request import ALL_EVENTS, RECOVERY
+from clusterproof.checker.results.event_names import stored_event
 from clusterproof.data_classes import frozen
-from clusterproof.event_names import shown_events
 
 OWN_FILES = ("clusterproof.yaml", "clusterproof.yml")
 """The names of the check file that speaks for its folder. It is never a manifest."""
@@ -215,7 +215,7 @@ ENVIRONMENT = tuple(name for name in KEYS if name not in ("environments", "targe
 
 def _with_both_names(events: Collection[str]) -> list[str]:
     """An editor offers the first names first, and must not mark a file that has an old one."""
-    return [*dict.fromkeys((*shown_events(events), *events))]
+    return [*dict.fromkeys((*events, *map(stored_event, events)))]
 
 
 def check_file_schema(settings: Mapping[str, str], events: Collection[str], drill_events: Collection[str]) -> Schema:

@@ -8,6 +8,7 @@ from attrs import evolve
 
 from clusterproof.assumption_kinds import DetailLine, ShortForm, SpecificAssumption
 from clusterproof.checker.results.codes import UNANSWERED
+from clusterproof.checker.results.event_names import stored_event
 from clusterproof.data_classes import frozen
 from clusterproof.groups import grouped
 from clusterproof.wording import dashed, some_of
@@ -98,7 +99,7 @@ def exempt_lines(entries: Iterable[Entry]) -> Iterator[str]:
 
 def account_json(entries: Iterable[Entry]) -> list[dict[str, Any]]:
     """The events of each object, by their answer."""
-    alike = grouped(((each.about, each.answer), each.event) for each in entries)
+    alike = grouped(((each.about, each.answer), stored_event(each.event)) for each in entries)
     return [
         {"object": about, "events": events, "answer": dashed(answer.name.lower()) if answer else UNANSWERED}
         for (about, answer), events in alike.items()

@@ -8,6 +8,7 @@ from typing import Any, Literal
 
 import attrs
 
+from clusterproof.checker.results.event_names import stored_event
 from clusterproof.data_classes import frozen
 
 
@@ -74,4 +75,9 @@ class Capacity:
     def to_json(self) -> dict[str, Any]:
         """As JSON."""
         losses = [attrs.asdict(e) | {"fit": e.fit.value, "added_by": e.added_by or None} for e in self.losses]
-        return {"event": self.event, "fit": self.worst.fit.value, "worst": self.worst.name, "losses": losses}
+        return {
+            "event": stored_event(self.event),
+            "fit": self.worst.fit.value,
+            "worst": self.worst.name,
+            "losses": losses,
+        }

@@ -7,6 +7,7 @@ from typing import Any, Self
 
 import attrs
 
+from clusterproof.checker.results.event_names import stored_event
 from clusterproof.checker.results.evidence import Kind
 from clusterproof.data_classes import frozen
 from clusterproof.wording import some_of
@@ -58,5 +59,5 @@ class Contradiction:
             "object": self.about,
             "text": self.text,
             "workloads": [*self.workloads],
-            "events": [*self.events],
+            "events": [*map(stored_event, self.events)],
         }

@@ -12,6 +12,7 @@ from clusterproof.checker.results.cell import EventCell
 from clusterproof.checker.results.contradiction import Contradiction
 from clusterproof.checker.results.coverage import Coverage
 from clusterproof.checker.results.displayed import Displayed
+from clusterproof.checker.results.event_names import stored_event, with_event_names
 from clusterproof.checker.results.evidence import ON_EVERY_STATE, Judged, Kind, Source
 from clusterproof.checker.results.reasons import joined_reasons, parts_of
 from clusterproof.checker.results.reductions import Reduction, in_order, is_reduced, reductions_json
@@ -470,7 +471,7 @@ def _full(one: Exploration) -> dict[str, int | str]:
 
 def trace_fields(trace: Trace) -> dict[str, Any]:
     """The fields of a trace, for JSON."""
-    fields: dict[str, Any] = _plain(attrs.asdict(trace))
+    fields: dict[str, Any] = _plain(attrs.asdict(with_event_names(trace, stored_event)))
     return fields
 
 

@@ -5,6 +5,7 @@ from __future__ import annotations
 from enum import Enum
 from typing import Any
 
+from clusterproof.checker.results.event_names import stored_event
 from clusterproof.data_classes import frozen
 
 
@@ -75,6 +76,6 @@ class PlayedScenarios:
             "steps": self.steps,
             "crowded": self.crowded,
             "after_a_drain": self.after_a_drain,
-            "overlapped": sorted(map(list, self.overlapped)),
+            "overlapped": sorted(sorted(map(stored_event, pair)) for pair in self.overlapped),
             "skipped": [{"workloads": [*names], "reason": why.value} for names, why in self.skipped],
         }

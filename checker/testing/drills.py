@@ -32,6 +32,7 @@ from clusterproof.checker.reports.words import from_here
 from clusterproof.checker.request.argument_types import FilePath, ManifestsArgument
 from clusterproof.checker.request.errors import UsageError
 from clusterproof.checker.request.request import ALL_EVENTS
+from clusterproof.checker.results.event_names import stored_event
 from clusterproof.checker.search.replay.replay import ReplayError
 from clusterproof.checker.testing.building import InOneLine, request_from
 from clusterproof.checker.testing.current_test import current_test
@@ -41,7 +42,6 @@ from clusterproof.checker.testing.option_names import with_python_arguments
 from clusterproof.checker.testing.own_files import DRILL_PAGE, folder_of_test, remove_old_pages, signature
 from clusterproof.checker.testing.reminders import SpecWarning, covered_in_test, remind
 from clusterproof.data_classes import frozen
-from clusterproof.event_names import shown_event
 from clusterproof.system import System
 
 
@@ -150,7 +150,7 @@ def _passed(plan: DrillPlan, out: FilePath, *, fixes: bool, allow_findings: bool
         raise PropertyFailed("\n".join(["", report, *_saved(plan, result, folder_of_test(out))]))
     answered = {each.name for each in result.answers if each.state != "not checked"}
     if idle := [name for name in plan.facts.choice.events if name not in answered]:
-        text = f"nothing was checked for {shown_event(idle[0])}: the event cannot happen in this cluster"
+        text = f"nothing was checked for {idle[0]}: the event cannot happen in this cluster"
         if not plan.facts.request.is_further_guess:
             raise PropertyFailed(text)
         remind(f"In {plan.facts.request.sources.environment}, {text}.", stacklevel=3)
@@ -166,7 +166,7 @@ def _without_findings(result: DrillResult) -> DrillResult:
 
 def _finding(answer: Answer, environment: str) -> Finding:
     return Finding(
-        event=answer.name if answer.event else "",
+        event=stored_event(answer.name) if answer.event else "",
         object_name=answer.about,
         code=answer.code or answer.rule,
         text=answer.text,

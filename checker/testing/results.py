@@ -22,6 +22,7 @@ from clusterproof.checker.running.one_check import OneCheck
 from clusterproof.checker.testing.accepted import expected_in_tests
 from clusterproof.checker.testing.building import Source, source_of, system_of
 from clusterproof.checker.testing.environments import sources_in
+from clusterproof.checker.testing.stored_events import with_stored_events
 from clusterproof.system import Bounds, System
 
 _OF_THE_REQUEST = {"engine": "auto", "sliced": None, "symmetry": None, "reductions": True}
@@ -123,4 +124,4 @@ def _with_mistakes(result: CheckResult, subject: Subject) -> CheckResult:
     for one in (each.mistake for each in judged if each.fails):
         found = evidence.Evidence(evidence.Kind.COUNTEREXAMPLE, evidence.Source.INPUT, one.text)
         refuted.append(PropertyResult(name=one.code, object_name=one.about, evidence=(found,)))
-    return attrs.evolve(result, properties=(*result.properties, *refuted))
+    return with_stored_events(attrs.evolve(result, properties=(*result.properties, *refuted)))

@@ -20,8 +20,8 @@ from clusterproof.checker.cli import main
 from clusterproof.checker.k8s.recovery import proving
 from clusterproof.checker.k8s.recovery.searches.event_search import EventSearch
 from clusterproof.checker.pytest_plugin import check_files
+from clusterproof.checker.results.event_names import read_event, stored_event
 from clusterproof.checker.results.stop_reason import states_bound
-from clusterproof.event_names import shown_event
 from clusterproof.testing import PropertyFailed, SpecWarning, check, system_from
 
 pytestmark = pytest.mark.slow
@@ -61,7 +61,7 @@ def table(run, monkeypatch):
 
     def search(self, *arguments):
         (name,) = self.group.workloads
-        key = name, self.question, chosen[name, self.question.event]
+        key = name, self.question, chosen[name, stored_event(self.question.event)]
         if key[-1] == "UNDETERMINED":
             return self.skipped(states_bound(1))
         if key not in recorded:
@@ -106,7 +106,7 @@ def assert_outputs_show(found, words):
     for element, cells in (("failure", new), ("error", undecided)):
         assert cells_in(" ".join(each.get("name") for each in cases if each.find(element) is not None)) == cells
     assert cells_in(" ".join(each["message"]["text"] for each in alerts)) == new
-    shown = {(name, shown_event(event)) for name, event in new}
+    shown = {(name, read_event(event)) for name, event in new}
     assert cells_in(" ".join(re.findall("(?m)^::error.*", found.err))) == shown
     titles = re.findall(r"(?m)^\*\*error.*: (Deployment/.*), after (.*)\.\*\*", Path("out.md").read_text())
     assert {cell for names, events in titles for cell in product(names.split(" and "), events.split(" or "))} == shown

@@ -15,9 +15,9 @@ from clusterproof.checker.k8s.events.catalogue import BY_NAME
 from clusterproof.checker.reports.conclusion.acceptance import accepted_by
 from clusterproof.checker.request.request import Request
 from clusterproof.checker.results.codes import CODES
-from clusterproof.event_names import shown_events, stored_events
+from clusterproof.checker.results.event_names import read_events, stored_event
 from clusterproof.properties.catalogue import CATALOGUE
-from clusterproof.testing import PropertyFailed, check, drill, system_from
+from clusterproof.testing import PropertyFailed, check, check_system, drill, system_from
 
 pytestmark = [pytest.mark.slow, pytest.mark.usefixtures("in_empty_folder")]
 
@@ -27,11 +27,11 @@ CELL = "Deployment/web", "upgrade"
 
 def test_a_shown_name_means_one_thing() -> None:
     """No event has the old name on a screen, or a name that `--accept` takes for something else."""
-    shown = shown_events(BY_NAME)
+    stored = [*map(stored_event, BY_NAME)]
 
-    assert stored_events(shown) == tuple(BY_NAME)
-    assert not any("upgrade" in each for each in shown)
-    assert {*shown}.difference(BY_NAME).isdisjoint((*CODES, *CATALOGUE, *NAMES.rules))
+    assert read_events(stored) == tuple(BY_NAME)
+    assert not any("upgrade" in each for each in BY_NAME)
+    assert {*BY_NAME}.difference(stored).isdisjoint((*CODES, *CATALOGUE, *NAMES.rules))
 
 
 @pytest.mark.parametrize("name", ["drain", "upgrade"])
@@ -117,3 +117,6 @@ def test_python_takes_the_new_name_and_returns_the_old() -> None:
     assert [each.event for each in drill("app.yaml", events=["drain"], accept=["drain<=60s"])] == ["upgrade"]
     with pytest.raises(PropertyFailed, match="drain-is-not-blocked"):
         check(system_from(manifests="blocked.yaml", events="drain"))
+    assert [each.event for each in check(system_from(manifests="app.yaml", events="drain")).cells] == ["upgrade"]
+    refuted = check_system(system_from(manifests="blocked.yaml", events="drain"))
+    assert {each.events for each in refuted.traces} == {("upgrade",)}

@@ -17,7 +17,6 @@ from clusterproof.checker.k8s.events.catalogue import EVENTS
 from clusterproof.checker.k8s.overlaps import pairs
 from clusterproof.checker.reports.terminal import wait_advice
 from clusterproof.checker.repository.fixes.diffs import FIRST_STEP, NEW_RELEASE, RUNNING_RELEASE, SECOND_STEP
-from clusterproof.event_names import shown_events
 
 pytestmark = [pytest.mark.slow, pytest.mark.usefixtures("in_empty_folder")]
 
@@ -41,7 +40,7 @@ def test_a_drill_calls_its_events_as_the_option_does() -> None:
 
 def test_a_drill_takes_each_name_that_it_shows() -> None:
     """All events can be named, and -v then shows exactly those names."""
-    names = [each.label for each in EVENTS]
+    names = [each.name for each in EVENTS]
 
     ran = run_on(f"drill -v --event={' --event='.join(names)}", app())
 
@@ -52,7 +51,7 @@ def test_a_drill_takes_each_name_that_it_shows() -> None:
 def test_overlaps_have_the_names_of_their_events() -> None:
     """The screen and the page have the names of the drill's events."""
     said = run_on("explore --overlaps --examples=1 --html=a.html", app()).screen
-    names = ", ".join(shown_events(pairs.EVENTS))
+    names = ", ".join(pairs.EVENTS)
 
     assert names in " ".join(said.split())
     assert names in Path("a.html").read_text()

@@ -27,7 +27,7 @@ def drain(text: str, **fields) -> Answer:
 def test_a_drain_in_a_baseline_without_cells(text: str, is_same: bool) -> None:
     """It is the finding of a cell only if both name the same flags and budgets."""
     old = drain("kubectl refused to drain worker-1 without --force", about="Node/worker-1")
-    new = drain(text, about="Deployment/web", after="upgrade", objects=("Deployment/web", "Node/worker-1"))
+    new = drain(text, about="Deployment/web", after="drain", objects=("Deployment/web", "Node/worker-1"))
 
     assert (new.key in in_cells({old.key: old}, None, [new])) == is_same
 

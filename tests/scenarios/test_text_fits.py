@@ -178,7 +178,7 @@ def graphs() -> dict[str, Any]:
         drawn = ServiceMap(
             boxes=tuple(Box(name=x, label=x, role="service", pods="1 pod", statuses=down) for x in (name, name * 3)),
             links=(Link(caller=name, needed=name * 3, is_certain=True, fate="fails", why=""),),
-            events=(MapEvent(name="e", label="e", says="it happens"),),
+            events=(MapEvent(name="e", says="it happens"),),
         )
         found[f"map of {name}"] = map_graph(drawn, f"{name} " * 30, REASON)
     return found

@@ -178,7 +178,7 @@ def test_a_caveat_says_whose_cells_it_explains() -> None:
     leader, node = Limit(LimitKind.LIKELY_LEADER, "Deployment/a"), Limit(LimitKind.NEW_NODE, "Karpenter")
 
     assert texts_of(("Deployment/a", "rollout", leader)) == [str(leader)]
-    assert texts_of(("Deployment/a", "rollout", leader), ("Deployment/a", "upgrade", node)) == [
+    assert texts_of(("Deployment/a", "rollout", leader), ("Deployment/a", "drain", node)) == [
         f"Under rollout, {leader}",
         "For Deployment/a under drain, a pod may not fit on any node until Karpenter adds one.",
     ]

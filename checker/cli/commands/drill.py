@@ -311,7 +311,7 @@ def _request(options: argparse.Namespace) -> Request:
     if named and ALL_EVENTS in options.event:
         raise UsageError(f"--event {ALL_EVENTS} includes the other events; leave out either it or --event {named[0]}")
     choice = DrillChoice(
-        events=("upgrade",) if options.drain else named,
+        events=("drain",) if options.drain else named,
         has_all_events=ALL_EVENTS in options.event,
         once=tuple(options.once),
         twice=tuple(options.twice),

@@ -45,7 +45,7 @@ def _with_unselected(facts: Facts) -> Manifests:
 def drains_asked_about(facts: Facts, player: Player, runner: Runner) -> list[Drain]:
     """The one drain of `--node`, or one for each node of `--zone`. Only the real state of a cluster has any."""
     present = facts.present
-    is_drained = any(each.name == "upgrade" for each in facts.events)
+    is_drained = any(each.name == "drain" for each in facts.events)
     if not (is_drained and present.is_exact and present.has_placement) or runner.interrupted:
         return []
     one_by_one = [[name] for name in sorted(present.only_nodes - present.dead_nodes)]

@@ -18,7 +18,7 @@ from clusterproof.models.kubernetes.state import Cluster, ContainerState
 from clusterproof.models.kubernetes.state.names import NodeId
 
 ROLLOUT = "rollout"
-DRAIN = "upgrade"
+DRAIN = "drain"
 NODE_FAILURE = "worker-lost"
 CRASH = "container-crash"
 CONTROL_PLANE = "control-plane-away"

@@ -67,7 +67,7 @@ class MapView {
         element("span", null, label, element("small", null, this.tally(all, number, 1))));
     };
     return element("div", { class: "events", role: "radiogroup", "aria-label": "Event" },
-      this.events.length > 1 && choice(WORST, "worst of all"), this.events.map((event, number) => choice(number, event.label)));
+      this.events.length > 1 && choice(WORST, "worst of all"), this.events.map((event, number) => choice(number, event.name)));
   }
 
   finder() {
@@ -288,7 +288,7 @@ class MapView {
   details() {
     const box = this.boxes[this.chosen];
     const falling = Object.keys(FATE_LEVELS).flatMap((fate) => box.fates.filter((each) => each[1] === fate).sort((a, b) => a[0] - b[0]));
-    const outcome = (status, number) => element("li", { class: `level-${status.level}` }, `${this.events[number].label}: `,
+    const outcome = (status, number) => element("li", { class: `level-${status.level}` }, `${this.events[number].name}: `,
       box.stories[number] === null ? element("b", null, status.text) : storyButton(box.stories[number], status.text, { class: "name", "aria-label": `${status.text}: show the trace` }),
       " ", element("small", null, status.note));
     return [

@@ -85,7 +85,6 @@ class MapEvent:
     """An event that the map can show."""
 
     name: str
-    label: str
     says: str
     """The event in a sentence, after "when"."""
 
@@ -117,7 +116,7 @@ class ServiceMap:
         callers = f"needed by {shared[box.name]}" if box.name in shared else ""
         worst = box.worst
         is_plain = len(self.events) == 1 or all(each.badness == worst.badness for each in box.statuses)
-        event = "" if is_plain or worst.level == "ok" else self.events[box.statuses.index(worst)].label
+        event = "" if is_plain or worst.level == "ok" else self.events[box.statuses.index(worst)].name
         about = ", ".join(filter(None, ["proxy" * (box.role == "proxy"), pods, callers]))
         return [*filter(None, [about, worst.text, event and f"({event})"])]
 

@@ -22,8 +22,8 @@ from clusterproof.checker.request.object_names import objects_called
 from clusterproof.checker.request.request import Request
 from clusterproof.checker.request.startup import duration_seconds
 from clusterproof.checker.results.codes import ACCEPTABLE, CODES
+from clusterproof.checker.results.event_names import read_event
 from clusterproof.data_classes import frozen
-from clusterproof.event_names import shown_event, shown_events, stored_event
 from clusterproof.wording import series
 
 ANNOTATION = "clusterproof/accept"
@@ -155,9 +155,9 @@ def _parse(
     names = DrillNames(events=(), rules=()) if is_of_specification else known()
     events = (*names.events, OVERLAP, ANY)
     if name not in own:  # a property of the user may be called like an event
-        known_names = (*shown_events(events), *own, *_properties(), *names.rules, *ACCEPTABLE)
-        _refuse_unknown(shown_event(name), dict.fromkeys(known_names), place)
-        name = stored_event(name)
+        known_names = (*events, *own, *_properties(), *names.rules, *ACCEPTABLE)
+        name = read_event(name)
+        _refuse_unknown(name, dict.fromkeys(known_names), place)
     is_for_cells = may_be_cell and name in names.columns and not sign
     if (name in events and not length.strip() and not is_for_cells) or (colon and not about):
         raise UsageError.at(place, f"{text!r} is not EVENT<=DURATION; write for example worker-lost<=60s")
@@ -208,7 +208,7 @@ def with_accepted(answers: Iterable[Answer], accepted: Sequence[Accepted]) -> It
         elif found or by_code:
             yield evolve(answer, note=f"was {(found or by_code)[0]}")
         elif answer.state == "finding" and any(each.lacks_duration_for(answer) for each in accepted):
-            example = f"{shown_event(answer.name)}<=60s"
+            example = f"{answer.name}<=60s"
             yield evolve(answer, note=f"accepted only for check; for a drill, write for example {example}")
         else:
             yield answer
@@ -244,8 +244,8 @@ def _can_be_accepted(answer: Answer) -> bool:
 def accepted_lines(answers: Sequence[Answer]) -> Iterator[str]:
     """List the findings with a valid or expired acceptance, in one line for each object and reason."""
     alike: dict[tuple[str, str], dict[str, None]] = {}
-    stuck = {(each.about, each.as_shown.name) for each in answers if each.is_stuck and not each.note}
-    for answer in (each.as_shown for each in answers if each.note):
+    stuck = {(each.about, each.name) for each in answers if each.is_stuck and not each.note}
+    for answer in (each for each in answers if each.note):
         name = f"the outage in {answer.name}" if (answer.about, answer.name) in stuck else answer.question
         if answer.is_excused:  # all properties of the cell are
             name = answer.after or name

@@ -9,8 +9,8 @@ from typing import Any, Literal
 from attrs import evolve
 
 from clusterproof.checker.reports.conclusion.reason import Reason
+from clusterproof.checker.results.event_names import stored_event
 from clusterproof.data_classes import frozen
-from clusterproof.event_names import shown_event
 from clusterproof.groups import grouped
 from clusterproof.limits import Limit
 from clusterproof.wording import series
@@ -110,9 +110,9 @@ class Answer:
         return self.question, self.about, self.is_stuck
 
     @property
-    def as_shown(self) -> Answer:
-        """The answer with the name that screens have for its event. Its key is not that of the original."""
-        return evolve(self, name=shown_event(self.name) if self.event else self.name, after=shown_event(self.after))
+    def as_stored(self) -> Answer:
+        """The answer with the name that files have for its event. Its key is not that of the original."""
+        return evolve(self, name=stored_event(self.name) if self.event else self.name, after=stored_event(self.after))
 
     def __str__(self) -> str:
         name = f"{self.name}[{self.about}]" if self.about else self.name
@@ -121,10 +121,10 @@ class Answer:
     def to_json(self) -> dict[str, Any]:
         """A finding as JSON; seconds is null for an outage that does not end by itself."""
         return {
-            "name": self.name,
+            "name": self.as_stored.name,
             "object": self.about,
             "text": self.text,
-            "event": self.event or self.after or None,
+            "event": self.event or self.as_stored.after or None,
             **({"workload": self.about} if self.after else {}),
             "accepted": self.note if self.state == "accepted" else None,
             "cause": self.cause,
@@ -148,11 +148,6 @@ class Alert:
     def first(self) -> Answer:
         """The worst finding, which represents the others."""
         return self.findings[0]
-
-    @property
-    def as_shown(self) -> Alert:
-        """The alert with the names that screens have for its events."""
-        return Alert(findings=tuple(each.as_shown for each in self.findings))
 
     @property
     def is_weakness(self) -> bool:

@@ -12,6 +12,7 @@ from clusterproof.checker.reports.diagnostics.findings import findings
 from clusterproof.checker.repository.fixes.edits import edits_json
 from clusterproof.checker.request.hidden_fields import overriding
 from clusterproof.checker.request.request import Request
+from clusterproof.checker.results.event_names import stored_event
 from clusterproof.checker.results.result import CheckResult, PropertyKey
 from clusterproof.checker.results.trace import Trace
 from clusterproof.checker.results.trial import Effect, Trial
@@ -85,7 +86,7 @@ def _fix(trial: Trial, refuted: Sequence[tuple[PropertyKey, Trace]], applied: Se
     fixes = [] if trial.has_failed else [fix for each in changes for fix in each.fixes]
     cells = dict.fromkeys(cell for _, trace in refuted for cell in trace.cells)
     return {
-        "cells": [{"workload": workload, "event": event} for workload, event in cells],
+        "cells": [{"workload": workload, "event": stored_event(event)} for workload, event in cells],
         "properties": [{"name": name, "object": about} for name, about in dict(refuted)],
         "effect": trial.effect.value,
         "reason": trial.reason or None,

@@ -45,7 +45,7 @@ def item_of(label: str, alert: Alert) -> Item:
     place = f"{first.place}: " if first.file and not first.change_has_place else ""
     cause = "" if first.rule in ("outage", "never-answers") else f"{first.cause}: "
     label = "weak" if alert.is_weakness else label
-    return Item(label, cause + alert.as_shown.what_happens, first.change and place + first.change)
+    return Item(label, cause + alert.what_happens, first.change and place + first.change)
 
 
 @frozen(kw_only=True)

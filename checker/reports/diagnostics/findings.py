@@ -29,7 +29,6 @@ from clusterproof.checker.results.shortage import Shortage
 from clusterproof.checker.results.trace import Trace, Why
 from clusterproof.checker.results.verdict import Verdict
 from clusterproof.data_classes import frozen
-from clusterproof.event_names import shown_events
 from clusterproof.groups import grouped
 from clusterproof.suggested_changes import SuggestedChange
 from clusterproof.wording import counted, dashed, limited, listed, with_object
@@ -103,7 +102,7 @@ class Finding:
         for events, objects in grouped(
             (trace.events, name) for trace in self.traces if trace.events for name in trace.shown_objects
         ).items():
-            text = " + ".join(dashed(each.split(".", 1)[-1]) for each in shown_events(events))
+            text = " + ".join(dashed(each.split(".", 1)[-1]) for each in events)
             is_for_all = set(objects) >= {name for each in self.traces for name in each.shown_objects}
             lines.append(text if is_for_all else f"{text}: {listed(dict.fromkeys(objects), MAX_CHANGES)}")
         return [*lines[:1], *(f"or {line}" for line in lines[1:])]

@@ -17,8 +17,8 @@ from clusterproof.checker.render.itf_reading import Reader, TraceFileError, read
 from clusterproof.checker.reports.diagnostics.diagnostic import Diagnostic, FlawKey, Impact, Level, OtherSubject
 from clusterproof.checker.request.errors import UsageError
 from clusterproof.checker.results.diff import Diff, DiffLine, Mark
+from clusterproof.checker.results.event_names import read_event
 from clusterproof.data_classes import frozen
-from clusterproof.event_names import shown_event
 
 NO_ANSWER, NOT_READ, REFUSED = "no-answer", "not-read", "refused"
 """The codes of the diagnostics for missing answers."""
@@ -89,7 +89,7 @@ def _diagnostic(item: Reader) -> Diagnostic:
 
 def _impact(item: Reader) -> Impact:
     """Some stored files call an event by other words, and have its name under a key of its own."""
-    event, name = item.text("event"), shown_event(item.text("name")) if "name" in item else ""
+    event, name = item.text("event"), read_event(item.text("name")) if "name" in item else ""
     label = event if name in ("", event) else f"{event} ({name})"
     return Impact(label, item.text("without_fix"), item.text("with_fix"))
 

@@ -30,7 +30,6 @@ from clusterproof.checker.results.codes import CODES, UNKNOWN_CAUSE
 from clusterproof.checker.results.diff import Diff
 from clusterproof.checker.results.result import PropertyResult
 from clusterproof.checker.results.trace import Trace
-from clusterproof.event_names import shown_events
 from clusterproof.groups import grouped
 from clusterproof.suggested_changes import SuggestedChange
 from clusterproof.wording import capitalized, counted, limited, series, some_of
@@ -103,7 +102,7 @@ def _of_flaw(finding: Finding, answers: Sequence[Answer], outcome: ReportData) -
 
 def _title(finding: Finding, answers: Sequence[Answer], code: str) -> str:
     """The cause of a failure to recover, or else the properties. Then come the objects and the events."""
-    columns = shown_events(dict.fromkeys(each.after for each in answers if each.after))
+    columns = [*dict.fromkeys(each.after for each in answers if each.after)]
     events = ["combined events" if each == COMBINED else each for each in columns]
     objects = some_of(dict.fromkeys(each.about for each in answers) if events else finding.objects)
     if events and events != [UNDISTURBED]:

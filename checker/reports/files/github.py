@@ -49,7 +49,7 @@ def annotation_lines(found: list[Alert], missing: Sequence[Gap]) -> Iterator[str
     """The commands that GitHub turns into annotations, one on each line."""
     for alert in found[:MAX_ANNOTATIONS]:
         level = "warning" if alert.is_weakness else "error"
-        yield _annotation(level, alert.first, alert.first.cause, alert.as_shown.text)
+        yield _annotation(level, alert.first, alert.first.cause, alert.text)
     if len(found) > MAX_ANNOTATIONS:
         yield f"::notice::{len(found) - MAX_ANNOTATIONS} more findings are in the summary of this step"
     for gap in missing[:MAX_ANNOTATIONS]:
@@ -103,7 +103,7 @@ def _cells(alert: Alert) -> Iterator[str]:
     place = markdown(first.place or first.about or first.name)
     address = _address(first)
     yield f"[{place}]({address})" if address else place
-    yield markdown(f"{first.cause}: {alert.as_shown.what_happens}")
+    yield markdown(f"{first.cause}: {alert.what_happens}")
     yield markdown(first.change)
 
 

@@ -14,7 +14,6 @@ from clusterproof.checker.reports.terminal.property_answers import PropertyAnswe
 from clusterproof.checker.results.cell import LIMITED, MAY_WAIT, NONE_FOUND
 from clusterproof.checker.results.trace import Trace
 from clusterproof.checker.results.verdict import Verdict
-from clusterproof.event_names import shown_events
 from clusterproof.groups import grouped
 from clusterproof.wording import listed
 
@@ -57,7 +56,7 @@ def _event_table(outcome: ReportData, stories: Mapping[Place, Story | None]) -> 
     """The table of the terminal, with all its rows."""
     events, rows = table_rows(outcome)
     return Table(
-        headings=("Workload", *shown_events(events)),
+        headings=("Workload", *events),
         rows=tuple(
             (Cell(text=name), *(_cell(word, stories.get((name, e))) for e, word in zip(events, words, strict=True)))
             for _, name, words in rows

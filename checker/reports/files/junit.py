@@ -11,6 +11,7 @@ from clusterproof.checker.reports.conclusion.acceptance import OVERLAP
 from clusterproof.checker.reports.conclusion.answers import Answer
 from clusterproof.checker.reports.conclusion.gaps import Gap
 from clusterproof.checker.reports.report_files import Report
+from clusterproof.checker.results.event_names import stored_event
 from clusterproof.checker.results.result import but
 
 _ELEMENTS = {
@@ -32,7 +33,7 @@ def junit_text(*reports: Report) -> str:
 
 def _suite(report: Report) -> Element:
     name = printable(".".join(filter(None, ["clusterproof", report.command, report.target])))
-    answers = [*map(Gap.as_answer, report.gaps), *map(_skipping_weakness, report.answers)]
+    answers = [*map(Gap.as_answer, report.gaps), *map(_skipping_weakness, _as_stored(report))]
     if not report.conclusion.passes and not any(each.fails for each in answers):
         answers.append(Answer(name="conclusion", state="no answer", text=report.conclusion.exit_line()))
     states = [answer.state for answer in answers]
@@ -53,6 +54,13 @@ def _suite(report: Report) -> Element:
                 yes += f" once the lost worker returns; it may wait, because {answer.excuse}"
             SubElement(case, "system-out").text = printable(f"{yes}{but(answer.limits)}")
     return suite
+
+
+def _as_stored(report: Report) -> list[Answer]:
+    """A drill names its answers after events, also those without an outage."""
+    if report.command == "drill":
+        return [evolve(each, name=stored_event(each.name)) for each in report.answers]
+    return [each.as_stored for each in report.answers]
 
 
 def _skipping_weakness(answer: Answer) -> Answer:

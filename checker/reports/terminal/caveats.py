@@ -9,7 +9,6 @@ from attrs import evolve
 
 from clusterproof.checker.results.cell import LIMITED, CellKey
 from clusterproof.checker.results.result import CheckResult
-from clusterproof.event_names import shown_events
 from clusterproof.groups import grouped
 from clusterproof.limits import Limit, LimitKind
 from clusterproof.wording import capitalized, series, some_of
@@ -45,6 +44,6 @@ def _caveat(limits: Sequence[Limit], cells: Sequence[CellKey], marked: Collectio
         where.append(f"for {some_of(rows, max_names)}")
     events = dict.fromkeys(event for row, event in cells if (row, event) in marked)
     if events and not limit.is_of_the_input and any(row in rows and event not in events for row, event in marked):
-        where.append(f"under {series(shown_events(events))}")
+        where.append(f"under {series(events)}")
     text = f"{capitalized(' '.join(where))}, {limit.after_a_comma()}" if where else str(limit)
     return Caveat(limit.kind, text, frozenset(cells))

@@ -28,7 +28,6 @@ from clusterproof.checker.results.cell import (
     EventCell,
 )
 from clusterproof.checker.results.verdict import Verdict
-from clusterproof.event_names import shown_events
 from clusterproof.groups import grouped
 from clusterproof.wording import series
 
@@ -110,7 +109,7 @@ def event_table(outcome: ReportData, *, is_whole: bool) -> Iterator[str]:
     shown = [each for number, each in enumerate(rows) if is_whole or number < MAX_ROWS or each.rank == _FAILS]
     if shown:
         terminal = outcome.terminal.with_full_names if is_whole else outcome.terminal
-        headings = shown_events(events)
+        headings = tuple(events)
         yield from table_lines(headings, [each.name for each in shown], [each.words for each in shown], terminal)
     if rest := rows[len(shown) :]:
         yield f"{GAP}and {len(rest)} more without a verdict"

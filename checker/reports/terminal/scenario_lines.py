@@ -8,7 +8,6 @@ from collections.abc import Collection, Container, Iterator
 from clusterproof.checker.results.result import CheckResult
 from clusterproof.checker.results.scenarios import PlayedScenarios, Skipped
 from clusterproof.checker.results.verdict import Verdict
-from clusterproof.event_names import shown_event
 from clusterproof.groups import grouped
 from clusterproof.wording import counted, series, some_of
 
@@ -37,7 +36,7 @@ def scenario_lines(result: CheckResult) -> Iterator[str]:
     elif played.walks:  # they do not record which events have overlapped
         yield f"The runs include {counted(played.walks, 'random walk')}, in which events strike between any two steps."
     elif result.coverage is not None and played and not result.traces:
-        yield _overlaps({_as_shown(*pair) for pair in played.overlapped})
+        yield _overlaps(played.overlapped)
     yield from skipped_scenarios(result)
 
 
@@ -56,12 +55,6 @@ def _beside_proofs(played: PlayedScenarios) -> str:
     if special := [f"{count:,} {words}" for count, words in kinds if count]:
         return f"{line}, including {series(special)}"
     return line
-
-
-def _as_shown(first: str, second: str) -> tuple[str, str]:
-    """The names of a pair stay in alphabetical order."""
-    names = shown_event(first), shown_event(second)
-    return min(names), max(names)
 
 
 def _overlaps(pairs: Collection[tuple[str, str]]) -> str:

@@ -16,6 +16,7 @@ from clusterproof.checker.reports.diagnostics.findings import findings
 from clusterproof.checker.reports.terminal.progress import ProgressLine
 from clusterproof.checker.request.subject import Subject
 from clusterproof.checker.results.cell import CellKey
+from clusterproof.checker.results.event_names import stored_event
 from clusterproof.checker.results.reasons import NEVER_SEARCHED, StatesSeen, joined_reasons, parts_of
 from clusterproof.checker.results.result import CheckResult, PropertyKey, PropertyResult
 from clusterproof.checker.results.stop_reason import BoundReached, StoppedBy, stopped_by
@@ -211,8 +212,9 @@ def _with_cells(trial: Trial, after: Mapping[PropertyKey, PropertyResult], wante
     expected = Verdict.PROVED if trial.effect is Effect.PROVED else Verdict.UNDETERMINED
     if all(one.verdict in (Verdict.PROVED, expected) for one in whole):
         return trial
-    refuted = sorted({cell for one in whole for trace in one.traces for cell in trace.cells})
-    events = sorted({event for cells in wanted.values() for _, event in cells})
+    cells = {cell for one in whole for trace in one.traces for cell in trace.cells}
+    refuted = sorted(cells, key=lambda cell: (cell[0], stored_event(cell[1])))  # the order of trace files
+    events = sorted({event for own in wanted.values() for _, event in own}, key=stored_event)
     return attrs.evolve(trial, events=tuple(events), still_refuted=tuple(RefutedCell(*each) for each in refuted))
 
 

@@ -28,7 +28,6 @@ from clusterproof.checker.reports.conclusion.reason import Reason
 from clusterproof.checker.reports.diagnostics.diagnostic import Diagnostic, FlawKey, Level
 from clusterproof.checker.reports.diagnostics.news import no_answer
 from clusterproof.checker.results.mistake import Consequence, Mistake
-from clusterproof.event_names import shown_event
 from clusterproof.groups import grouped
 from clusterproof.models.kubernetes.api.manifests import is_workload
 
@@ -117,7 +116,7 @@ def _of_cells(found: ChangeResult, answers: Sequence[Answer]) -> Iterator[Break]
     others = [each for each in answers if each.name != CHANGE.name or each.state != "finding"]
     for (about, state), own in grouped(((each.about, each.state), each) for each in others).items():
         if state == "no answer":
-            title = f"The simulation has no answer for {about}, after {shown_event(own[0].name)}: {own[0].text}"
+            title = f"The simulation has no answer for {about}, after {own[0].name}: {own[0].text}"
             yield Break(diagnostic=no_answer(title), answers=own, workloads=_workloads(own))
         else:
             explained = diagnostics_of(found.result, own, is_joined=False) if state == "finding" else []

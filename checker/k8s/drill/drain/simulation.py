@@ -73,7 +73,7 @@ def _simulated(world: World, nodes: Sequence[NodeId]) -> SimulatedDrain:
 
 
 def _play(world: World, script: Script) -> tuple[Run, dict[str, Outcome]]:
-    run = world.play(BY_NAME["upgrade"], script, world.pod_nodes())
+    run = world.play(BY_NAME["drain"], script, world.pod_nodes())
     run.require_end()
     facts = RunOutcomes(run, world).facts()
     return run, {name: outcome for name, fact, outcome in facts if fact in (Fact.OWN, Fact.CALLS)}

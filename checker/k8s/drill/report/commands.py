@@ -21,7 +21,7 @@ def commands_for(row: ServiceResult, failing: Collection[str], only_nodes: Colle
         if workload.kind in RESTARTABLE:
             place = "" if workload.namespace == "default" else f" -n {quote(workload.namespace)}"
             yield f"{KUBECTL}{place} rollout restart {quote(f'{workload.kind.lower()}/{workload.name}')}"
-    if "upgrade" in failing:
+    if "drain" in failing:
         named = f"for node in {' '.join(map(quote, sorted(only_nodes)))}; do"
         yield from (named,) if only_nodes else (f"{WORKERS} |", "while read -r node; do")
         yield f"  {KUBECTL} drain $node --ignore-daemonsets --delete-emptydir-data || break  # erases emptyDirs"

@@ -165,7 +165,7 @@ class Describer:
         without_fix = effect_text(harm.outcome, is_exact=is_exact)
         if harm.cause.code == "leader-failover":
             without_fix = f"assumed to take {duration(harm.outcome.seconds)}"
-        label = f"assumed {event.label}" if is_invented(harm, result) else event.label
+        label = f"assumed {event.name}" if is_invented(harm, result) else event.name
         return Impact(label, without_fix, with_fix)
 
     def _reasons(self, finding: Finding, *, is_full: bool) -> Iterator[Detail]:
@@ -253,7 +253,7 @@ class Describer:
             effects = [each for each in fix.effects if (each.service, each.event) in cells]
             if not effects or (cure and fix in cure.fixes):
                 continue
-            outcomes = dict.fromkeys(f"{self._events[e.event].label}: {cell(e.after)}" for e in effects)
+            outcomes = dict.fromkeys(f"{e.event}: {cell(e.after)}" for e in effects)
             doubt = f"not confirmed: {reason_text(fix.doubt)}" if fix.doubt else ""
             yield FurtherFix(
                 heading=f"another fix, tried {'after the safe fixes before it' if fix.is_stacked else 'alone'}",

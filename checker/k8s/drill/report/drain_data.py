@@ -26,7 +26,7 @@ def acceptable_answers(drain: Drain) -> dict[Factor | Outage, Answer]:
     found: dict[Factor | Outage, Answer] = {}
     for outage in drain.outages:
         found[outage] = Answer(
-            name="upgrade",
+            name="drain",
             about=outage.name,
             state="finding",
             text=outage_text(outage),
@@ -72,7 +72,7 @@ def drain_answers(drain: Drain, *, fails_on_waits: bool) -> Iterator[Answer]:
             yield answer
     if drain.verdict is DrainVerdict.YES:
         is_open = drain.waits_for and fails_on_waits
-        yield Answer(name="upgrade", state="no answer" if is_open else "holds", text=headline(drain))
+        yield Answer(name="drain", state="no answer" if is_open else "holds", text=headline(drain))
 
 
 def drain_json(drain: Drain, context: str) -> dict[str, Any]:

@@ -135,7 +135,7 @@ def _table(result: DrillResult, drawn: ServiceMap, stories: Stories) -> Table:
         headings=(
             "Address or Service" if result.entry_points else "Service",
             "pods",
-            *(each.label for each in drawn.events),
+            *(each.name for each in drawn.events),
         ),
         rows=tuple(tuple(row_of(box)) for box in sorted(drawn.boxes, key=order, reverse=True)),
         legend=(

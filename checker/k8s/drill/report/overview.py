@@ -110,7 +110,7 @@ def _missing_answers(result: DrillResult, about: Collection[str]) -> Iterator[Di
     for why, same in grouped((reason_text(why), (row, event)) for row, event, why in cells if why).items():
         fails = any((row.name, event.name) in open_cells for row, event in same)
         who = some_names(names[row.name] for row, _ in same)
-        title = f"{who} ({some_names(event.label for _, event in same)}): {why.rstrip('.')}"
+        title = f"{who} ({some_names(event.name for _, event in same)}): {why.rstrip('.')}"
         yield Diagnostic(level=Level.ERROR if fails else Level.WARNING, code="no-answer", title=title)
 
 
@@ -139,7 +139,7 @@ def outcome_text(result: DrillResult, entries: Sequence[Entry]) -> str:
 def _simulated(result: DrillResult, entries: Sequence[Entry]) -> str:
     """What the simulations have found. It denies outages only as far as it has answers."""
     if result.is_idle:
-        names = ", ".join(each.label for each in result.events)
+        names = ", ".join(each.name for each in result.events)
         return f"Nothing was simulated, because this cannot happen here: {names}."
     levels = Counter(each.level for entry in entries for each in entry.findings)
     levels.update(each.diagnostic.level for each in entries if not each.findings)

@@ -203,7 +203,7 @@ def full_text(result: DrillResult, terminal: Terminal, about: Collection[str] = 
     rows = [row for row in result.all_rows if row.broken is None and (not about or row.name in about)]
     table = table_of(rows, result.events, names)
     below = [" ".join(legend(rows, table.cells)), " ".join(harmless_events(rows, result.events, names))]
-    below.append(f"Events: {', '.join(each.label for each in result.events)}." if result.events else "")
+    below.append(f"Events: {', '.join(each.name for each in result.events)}." if result.events else "")
     groups = joined(each for each in notes_on(result, about) if each.severity not in LEVELS and not each.accepted)
     assumed = [f"{sentences(*with_namespaces(each, result.namesakes))} [{each[0].rule}]" for each in groups]
     diagnostics = [each for entry in entries for each in full_diagnostics(entry, describer)]

@@ -56,7 +56,7 @@ def service_map(result: DrillResult) -> ServiceMap:
     return ServiceMap(
         boxes=tuple(boxes),
         links=tuple(link for link in links if link.needed in names and link.needed != link.caller),
-        events=tuple(MapEvent(name=each.name, label=each.label, says=each.says) for each in events),
+        events=tuple(MapEvent(name=each.name, says=each.says) for each in events),
         notes=tuple(legend(rows, cells)),
     )
 

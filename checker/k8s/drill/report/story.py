@@ -5,9 +5,7 @@ from functools import partial
 
 from clusterproof.checker.k8s.drill.model.outcome import Grade, Outcome
 from clusterproof.checker.k8s.drill.model.proposals import ProposedFix
-from clusterproof.checker.k8s.drill.model.story import EVENT, Clause, Line, Premise, Reason, Why
-from clusterproof.checker.k8s.events.catalogue import BY_NAME
-from clusterproof.event_names import shown_event
+from clusterproof.checker.k8s.drill.model.story import Clause, Line, Premise, Reason, Why
 from clusterproof.models.kubernetes.api.refs import Ref
 from clusterproof.models.kubernetes.explain.diagnosis.admission import against_refusal
 from clusterproof.models.kubernetes.explain.diagnosis.guesses import NOT_EXEMPT
@@ -107,12 +105,10 @@ def _filled(words: str, record: Clause | Reason, count: int = 1) -> str:
 def _value(value: object) -> object:
     if isinstance(value, Mapping):
         return ", ".join(f"{key}={each}" for key, each in value.items())
-    return BY_NAME[value.name].label if isinstance(value, Ref) else value
+    return value.name if isinstance(value, Ref) else value
 
 
 def _name(about: Ref) -> str:
     """The name of an object. A machine loses its domain, unless its name is an IP address."""
-    if about.kind == EVENT:
-        return shown_event(about.name)
     host = about.name.partition(".")[0]
     return host if about.kind == "Node" and not host.isdecimal() else about.name

@@ -50,7 +50,7 @@ def table_of(rows: Sequence[ServiceResult], events: Sequence[Event], names: Mapp
 
     rows = sorted(rows, key=order, reverse=True)
     pods = _column("pods", ("1/node" if row.pods is None else str(row.pods) for row in rows))
-    others = [_column(event.label, (cell(row.outcomes[event.name]) for row in rows)) for event in columns]
+    others = [_column(event.name, (cell(row.outcomes[event.name]) for row in rows)) for event in columns]
     labels = ["", *(names[row.name] for row in rows)]
     width, blocks = min(max(map(len, labels)), MAX_LABEL), [pods]
     for column in others:

@@ -21,7 +21,7 @@ from clusterproof.models.kubernetes.explain.budget_refusals import why_no_evicti
 @error("The drain does not end", "The drain of {nodes} does not end: {why}.", comes_first=True)
 def drain_blocked(facts: Facts) -> Iterator[Note]:
     """No row shows it, and the user has asked about this very drain."""
-    stuck = {name for row, outcome in _upgrades(facts) if outcome.stuck for name in row.workloads}
+    stuck = {name for row, outcome in _drain_outcomes(facts) if outcome.stuck for name in row.workloads}
     found = [(each, node) for drain in facts.drains for each in drain.cordon for node in drain.nodes]
     found += ((pod.hang.obstacle, pod.node) for pod in _records(facts) if pod.hang and str(pod.workload) not in stuck)
     for factor, nodes in grouped(found).items():
@@ -33,8 +33,8 @@ def _records(facts: Facts) -> Iterator[PodRecord]:
     return (pod for drain in facts.drains for pod in drain.pods)
 
 
-def _upgrades(facts: Facts) -> Iterator[tuple[ServiceResult, Outcome]]:
-    return ((row, row.outcomes["upgrade"]) for row in facts.rows.values() if "upgrade" in row.outcomes)
+def _drain_outcomes(facts: Facts) -> Iterator[tuple[ServiceResult, Outcome]]:
+    return ((row, row.outcomes["drain"]) for row in facts.rows.values() if "drain" in row.outcomes)
 
 
 @warning(
@@ -126,7 +126,7 @@ def job_fails(facts: Facts) -> Iterator[Note]:
 )
 def last_pods_drained(facts: Facts) -> Iterator[Note]:
     """Its pods belong to a Job, have a label that their template lacks, or get no replacement."""
-    shown = {row.name for row, outcome in _upgrades(facts) if row.broken or outcome.is_outage}
+    shown = {row.name for row, outcome in _drain_outcomes(facts) if row.broken or outcome.is_outage}
     for drain in facts.drains if facts.present.named_nodes else ():
         yield from (
             note_on(each.name) for each in drain.outages if each.name not in shown and each not in drain.accepted

@@ -34,7 +34,7 @@ def _hit_by_two_faults(facts: Facts, name: str) -> Iterator[Note]:
 )
 def moving_tag(facts: Facts) -> Iterator[Note]:
     """A new pod of the old release pulls the new image."""
-    return _hit_by_two_faults(facts, "upgrade-during-bad-release")
+    return _hit_by_two_faults(facts, "drain-during-bad-release")
 
 
 @warning(
@@ -55,13 +55,13 @@ def pull_always(facts: Facts) -> Iterator[Note]:
 def drain_pace(facts: Facts) -> Iterator[Note]:
     """The Services that survive an upgrade only because of its pace: no budget holds back the next drain."""
     for row in () if facts.present.only_nodes else services_without_budget(facts):
-        if row.survives_with_several_pods("upgrade"):
+        if row.survives_with_several_pods("drain"):
             yield note_on(row.name)
 
 
 def known_image_risks(facts: Facts) -> Iterator[tuple[str, str]]:
     """The rules about images, each with a workload that it fits. They are no news when that loses its Service."""
-    for rule, name in ((moving_tag, "upgrade-during-bad-release"), (pull_always, "registry-away")):
+    for rule, name in ((moving_tag, "drain-during-bad-release"), (pull_always, "registry-away")):
         suspect = BY_NAME[name].suspect
         yield from ((rule.name, full_name(each)) for each in facts.workloads if suspect and suspect(each))
 

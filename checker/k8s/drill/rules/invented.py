@@ -12,7 +12,6 @@ from clusterproof.checker.k8s.drill.model.story import Premise, Why
 from clusterproof.checker.k8s.drill.rules.facts import Facts
 from clusterproof.checker.k8s.mistakes.notes import Basis, Note, note_on
 from clusterproof.checker.k8s.mistakes.rule import question
-from clusterproof.event_names import shown_events
 from clusterproof.models.kubernetes.api import Deployment
 from clusterproof.models.kubernetes.api.refs import PART, Ref
 from clusterproof.models.kubernetes.api.storage import DEFAULT_CLASS_NAME
@@ -44,7 +43,7 @@ def _feared(facts: Facts, kind: str) -> Iterator[Note]:
         for fact in [each for each in facts.cluster.invented.of(workload) if each.kind == kind][:1]:
             about = fact if kind == CLAIM else Ref(PART, fact.name)
             case = _case_of_a_hang(facts, workload) if "rollout" in cells and cells["rollout"].stuck else ""
-            yield note_on(workload, about, case=case, origin=Basis.ASSUMED, events=shown_events(cells))
+            yield note_on(workload, about, case=case, origin=Basis.ASSUMED, events=tuple(cells))
 
 
 @question(
@@ -72,7 +71,7 @@ def disk_kind(facts: Facts) -> Iterator[Note]:
                 case=_case_of_a_hang(facts, workload) if hangs else "",
                 origin=Basis.ASSUMED,
                 feared="multi-attach" if hangs else "",
-                events=shown_events(cells),
+                events=tuple(cells),
                 setting=f"`drill: {{storage_classes: {{{name}: zonal}}}}`",
             )
 
@@ -85,7 +84,7 @@ def disk_kind(facts: Facts) -> Iterator[Note]:
 def node_size(facts: Facts) -> Iterator[Note]:
     """The outage is gone on nodes with a size, of which the scheduler prefers the emptier one."""
     for workload, cells in _feared_cells(facts, Premise.SIZE):
-        yield note_on(workload, origin=Basis.ASSUMED, events=shown_events(cells))
+        yield note_on(workload, origin=Basis.ASSUMED, events=tuple(cells))
 
 
 @question(

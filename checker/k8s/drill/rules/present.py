@@ -354,7 +354,7 @@ def needed_server(facts: Facts) -> Iterator[Note]:
 )
 def hindered_now(facts: Facts) -> Iterator[Note]:
     """The simulation has neither these workloads nor their budgets."""
-    is_drained = any(each.name == "upgrade" for each in facts.events)
+    is_drained = any(each.name == "drain" for each in facts.events)
     for each in facts.hindrances if facts.present.is_exact else ():
         if not each.only_drains or (is_drained and any(map(facts.present.is_asked_about, each.nodes))):
             yield note_on(Ref.named(each.about), text=each.text)

@@ -29,10 +29,10 @@ _EXCLUDE = EventStep(
 )
 
 
-def upgrade(site: Site) -> Script:
+def drain_in_turn(site: Site) -> Script:
     """Each node is drained, rebooted, and uncordoned when it is ready. Named ones are all drained first."""
     turns = [named] if (named := site.present.named_nodes) else [[n] for n in site.struck(drainable(site))]
-    return tuple(step for nodes in turns for step in _upgraded(nodes))
+    return tuple(step for nodes in turns for step in _drained_and_rebooted(nodes))
 
 
 def drainable(site: Site) -> list[NodeId]:
@@ -43,7 +43,7 @@ def drainable(site: Site) -> list[NodeId]:
     return [*(NodeId(each.name) for each in site.nodes if each.name not in workers), *workers]
 
 
-def _upgraded(nodes: Sequence[NodeId]) -> Iterator[EventStep]:
+def _drained_and_rebooted(nodes: Sequence[NodeId]) -> Iterator[EventStep]:
     yield from drain(nodes, _once_drained)
     # A worker that also runs the control plane is only drained: no fault stops such a machine.
     yield from (_once_drained(attrs.evolve(REBOOT.on(n), is_optional=True), nodes) for n in nodes)

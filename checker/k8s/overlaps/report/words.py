@@ -16,7 +16,6 @@ from clusterproof.checker.repository.fixes.diffs import diffs_of
 from clusterproof.checker.request.hidden_fields import overriding
 from clusterproof.checker.results.diff import Diff
 from clusterproof.checker.results.verdict import Verdict
-from clusterproof.event_names import shown_event, shown_events
 from clusterproof.groups import grouped
 from clusterproof.models.kubernetes.explain.catalogue.fix import Fix
 from clusterproof.wording import counted, duration, limited, listed, series
@@ -39,7 +38,7 @@ _ORDINALS = {2: "second", 3: "third", 4: "fourth", 5: "fifth"}
 
 def _named(event: str) -> str:
     """The name of an event in a sentence. Only the names of the planned events are nouns."""
-    return f"a {shown_event(event)}" if is_planned(event) else shown_event(event)
+    return f"a {event}" if is_planned(event) else event
 
 
 def any_of(events: Iterable[str]) -> str:
@@ -211,7 +210,7 @@ def scope_rows(result: OverlapResult) -> Iterator[Row]:
         "scope",
         [f"{workers}, Kubernetes {cluster.topology.kubernetes_version}, {start}; each application with its needs"],
     )
-    yield "events", [", ".join(shown_events(result.plan.events))]
+    yield "events", [", ".join(result.plan.events)]
     runs = counted(sum(each.runs for each in result.applications), "run")
     random_runs = counted(sum(each.random_runs for each in result.applications), "random run")
     yield "searched", [f"{runs}, and {random_runs} for races (--seed {result.effort.seed})"]

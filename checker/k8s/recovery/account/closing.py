@@ -15,7 +15,6 @@ from clusterproof.checker.results.cell import NOT_ASKED, WORKER_LOST
 from clusterproof.checker.results.codes import ONLY_NODE, UNANSWERED
 from clusterproof.checker.results.evidence import Kind, Source
 from clusterproof.checker.results.result import CheckResult, PropertyResult
-from clusterproof.event_names import shown_event
 from clusterproof.groups import grouped
 from clusterproof.models.kubernetes.api.manifests import is_workload
 from clusterproof.models.kubernetes.api.refs import Ref
@@ -70,7 +69,7 @@ def _unanswered(entries: Sequence[Entry]) -> PropertyResult:
     first = entries[0]
     ref, why = Ref.named(first.about), first.why_open.value.format(details=some_of(first.details))
     reason = (
-        f"{ref} has no answer for {series(shown_event(each.event) for each in entries)}, because {why}. "
+        f"{ref} has no answer for {series(each.event for each in entries)}, because {why}. "
         f"To pass anyway, add --accept={ref.name}:{UNANSWERED}."
     )
     name = drain_is_not_blocked.name if ref.kind == BUDGET else CONVERGE

@@ -17,6 +17,7 @@ from clusterproof.checker.k8s.recovery.scenarios.choosing import chosen_scenario
 from clusterproof.checker.k8s.recovery.scenarios.stage import FailedRun, Stage
 from clusterproof.checker.k8s.recovery.scenarios.starts import Start
 from clusterproof.checker.k8s.simulator.scenarios import Scenario
+from clusterproof.checker.results.event_names import stored_event
 from clusterproof.data_classes import define, frozen
 
 DRAWS_PER_RUN = 10
@@ -50,13 +51,14 @@ def failing_mix(
         start = pick(stage.starts.healthy)
         return _Example(start, chosen_scenario(pick, start, group.questions, is_mix=True))
 
+    events = sorted({stored_event(each.event) for each in group.questions})
     find_and_shrink(
         scenarios(),
         runs.fails,
         examples=examples * DRAWS_PER_RUN,
         seed=seed,
         database=database,
-        name=" ".join([stage.plan.title, *sorted({each.event for each in group.questions}), *group.workloads]),
+        name=" ".join([stage.plan.title, *events, *group.workloads]),
         may_go_on=lambda: runs.left > 0 and may_go_on(),
     )
     return min(reversed(runs.failed), key=lambda each: len(each.made), default=None)

@@ -15,7 +15,6 @@ from clusterproof.checker.reports.terminal.progress import ProgressLine
 from clusterproof.checker.request.request import Request
 from clusterproof.checker.search.shared.search_options import Progress
 from clusterproof.data_classes import define
-from clusterproof.event_names import shown_event
 from clusterproof.models.kubernetes.couplings import couplings
 from clusterproof.models.kubernetes.property_names import AVAILABLE
 from clusterproof.system import Bounds
@@ -73,7 +72,7 @@ def _sentences(search: EventSearch, *, has_failed: bool) -> Iterator[str]:
     group, question = search.group, search.question
     has_passed = search.is_simulated and not (has_failed or search.refuted) and can_be_simulated(search.plan.request)
     what = "" if search.plan.request.named_disruptions else "the event "
-    yield f"The search of {what}{shown_event(question.event)} for {some_of(group.rows(question))} is large."
+    yield f"The search of {what}{question.event} for {some_of(group.rows(question))} is large."
     if has_passed:
         yield "Its simulations have passed, which is not a proof."
     if search.why_joined:

@@ -83,7 +83,7 @@ def made_of(*links: tuple[str, str, Fate]) -> ServiceMap:
     return ServiceMap(
         boxes=tuple(Box(name=name, label=name, role="service", pods="1 pod", statuses=ok) for name in names),
         links=tuple(Link(caller=a, needed=b, is_certain="may" not in fate, fate=fate, why="") for a, b, fate in links),
-        events=(MapEvent(name="e", label="e", says="it happens"),),
+        events=(MapEvent(name="e", says="it happens"),),
     )
 
 

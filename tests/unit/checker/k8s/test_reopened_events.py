@@ -8,7 +8,7 @@ import pytest
 from clusterproof.checker.k8s.recovery.change import _reopened_events
 from clusterproof.checker.results.account import AnsweredBy, Entry, WhyOpen
 
-ENTRY = Entry("Deployment/web", "upgrade")
+ENTRY = Entry("Deployment/web", "drain")
 OPEN = ENTRY.left_open(WhyOpen.NO_OTHER_NODE, "n1")
 
 
@@ -16,9 +16,9 @@ OPEN = ENTRY.left_open(WhyOpen.NO_OTHER_NODE, "n1")
     ("old", "events"),
     [
         (OPEN, set()),
-        (ENTRY.left_open(WhyOpen.NOT_REPLACED, "n1"), {"upgrade"}),
-        (ENTRY.left_open(WhyOpen.NO_OTHER_NODE, "n2"), {"upgrade"}),
-        (attrs.evolve(ENTRY, answer=AnsweredBy.VERDICT), {"upgrade"}),
+        (ENTRY.left_open(WhyOpen.NOT_REPLACED, "n1"), {"drain"}),
+        (ENTRY.left_open(WhyOpen.NO_OTHER_NODE, "n2"), {"drain"}),
+        (attrs.evolve(ENTRY, answer=AnsweredBy.VERDICT), {"drain"}),
     ],
 )
 def test_only_the_same_reason_is_old(old, events):

@@ -20,7 +20,6 @@ from clusterproof.checker.k8s.drill.simulate.strikes import strikes_of
 from clusterproof.checker.k8s.events.catalogue import BY_NAME, EVENTS
 from clusterproof.checker.k8s.events.script import EventStep
 from clusterproof.checker.request.request import DrillChoice, Request
-from clusterproof.event_names import shown_event, shown_events
 from clusterproof.models.kubernetes.api import NodeSpec
 from clusterproof.models.kubernetes.components import faults
 
@@ -33,8 +32,8 @@ def test_the_manual_and_the_help_list_every_event(capsys: pytest.CaptureFixture[
     main(["drill", "--help-all"])
     printed = capsys.readouterr().out
 
-    assert set(re.findall(r"^\| `([\w-]+)` \|", section, re.MULTILINE)) == {*shown_events(BY_NAME)}
-    assert all(f"\n  {shown_event(event.name)} " in printed for event in EVENTS)
+    assert set(re.findall(r"^\| `([\w-]+)` \|", section, re.MULTILINE)) == {*BY_NAME}
+    assert all(f"\n  {event.name} " in printed for event in EVENTS)
 
 
 def planned(event: str, *objects: str | dict[str, object]) -> DrillPlan:

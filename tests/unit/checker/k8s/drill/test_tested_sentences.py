@@ -37,7 +37,7 @@ from clusterproof.models.kubernetes.manifests.patches import merged
 pytestmark = [pytest.mark.slow, pytest.mark.parametrize("seed", seeds(5, 2119833754))]
 """With the named seed, no remedy ends one outage."""
 
-EVENTS = ("bad-release", "rollout", "upgrade", "worker-lost")
+EVENTS = ("bad-release", "rollout", "drain", "worker-lost")
 NODES = [node("a", {"disk": "ssd"}), node("b"), node("c")]
 
 

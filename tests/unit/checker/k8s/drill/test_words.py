@@ -130,7 +130,7 @@ def test_the_words_for_an_effect(outcome: Outcome, words: str) -> None:
 
 def test_a_missing_answer_forbids_no_outage() -> None:
     """It is an error of its own."""
-    text = screen({"web": {"upgrade": Outcome(unknown=Reason(Why.RESTLESS))}})
+    text = screen({"web": {"drain": Outcome(unknown=Reason(Why.RESTLESS))}})
 
     assert ("error[no-answer]: web (drain)" in text, "no outage" in text) == (True, False)
 
