@@ -9,11 +9,11 @@ import tempfile
 from collections.abc import Callable, Generator, Iterable
 from contextlib import chdir, contextmanager
 from pathlib import Path
-from typing import Any
 
 from attrs import evolve
 
 from clusterproof.checker.answering.resolving import expanded
+from clusterproof.checker.cli.invocation import InputOptions, Invocation
 from clusterproof.checker.cli.shared_options import about_one_environment
 from clusterproof.checker.k8s.drill.change.environments import ReviewPlan, planned_review
 from clusterproof.checker.k8s.drill.change.ledger import trees_of
@@ -31,27 +31,28 @@ from clusterproof.paths import relative_path
 CLUSTER = "live"
 
 
-Requested = Callable[[argparse.Namespace], Request]
-"""Gives the request for some options, before it is expanded."""
+Requested = Callable[[InputOptions], Request]
+"""Gives the request for some inputs, before it is expanded."""
 
 
 def planned_comparison(
-    options: argparse.Namespace, requested: Requested, needs_plan: Callable[[Request], bool]
+    call: Invocation, requested: Requested, needs_plan: Callable[[Request], bool]
 ) -> tuple[Request, Request, ReviewPlan | None]:
     """The request for the new version as typed and as expanded, and the plans if needed. Raises UsageError."""
-    memo = Memo()
+    memo, options = Memo(), call.options
 
-    def sharing(own: argparse.Namespace) -> Request:
+    def sharing(own: InputOptions) -> Request:
         return with_rendering(requested(own), memo=memo)
 
     with memo.in_use():
-        new = sharing(_for_new_version(options))
+        refuse_beside_from(call, ("baseline", "live", "node", "zone", "out"))
+        new = sharing(evolve(call.inputs, context="") if options.earlier == CLUSTER else call.inputs)
         request = expanded(new)
-        check_destinations(options, request)
+        check_destinations(call.outputs, request)
         if not needs_plan(request):
             return new, request, None
         base = Versions(name=options.earlier, new=new, old=None, directory=Path.cwd())
-        with with_old_version(base, options, request, sharing) as versions:
+        with with_old_version(base, call.inputs, request, sharing) as versions:
             limit = limit_of_review(options, versions) or ("--run-commands" if options.run_commands else "")
             plan = planned_review(versions, request, limit=limit, is_strict=options.strict)
             plan.refuse_if_empty()
@@ -64,65 +65,59 @@ def limit_of_review(options: argparse.Namespace, versions: Versions) -> str:
     return about_one_environment(options) or ("" if has_environments else f"--from {options.earlier}")
 
 
-def _for_new_version(options: argparse.Namespace) -> argparse.Namespace:
-    """The options that read the new version. Raises UsageError if others contradict `--from`."""
-    refuse_beside_from(options, ("baseline", "live", "node", "zone", "out"))
-    return _with(options, context="") if options.earlier == CLUSTER else options
-
-
-def refuse_beside_from(options: argparse.Namespace, others: Iterable[str]) -> None:
+def refuse_beside_from(call: Invocation, others: Iterable[str]) -> None:
     """Raise UsageError if `--from` names nothing that can be read, or if one of some other options is given."""
+    options = call.options
     if not options.earlier:
         raise UsageError("--from is empty; write a git revision such as origin/main, a folder, a file, or live")
     for name in others:
         if getattr(options, name):
             raise UsageError(f"--from and --{name} do not go together; leave one out")
-    if options.earlier == STANDARD_INPUT and STANDARD_INPUT in options.filename:
+    if options.earlier == STANDARD_INPUT and STANDARD_INPUT in call.inputs.filename:
         raise UsageError("-f and --from cannot both read standard input; write one version to a file")
 
 
 @contextmanager
 def with_old_version(
-    base: Versions, options: argparse.Namespace, request: Request, requested: Requested
+    base: Versions, inputs: InputOptions, request: Request, requested: Requested
 ) -> Generator[Versions]:
     """Add the old version, which can be read inside the block. Raises UsageError."""
-    name: str = options.earlier
-    alone = _with(options, target="", filename=[], kustomize=[], nodes="", cluster="", workers=None, zones=None)
+    name = base.name
+    alone = evolve(inputs, target="", filename=[], kustomize=[], nodes="", cluster="", workers=None, zones=None)
     if name == CLUSTER:  # the nodes of the new version count, so none are read
         yield evolve(
-            base, name="the cluster", old=requested(_with(alone, live=True, workers="1", values=[], environment=""))
+            base, name="the cluster", old=requested(evolve(alone, live=True, workers="1", values=[], environment=""))
         )
     elif name == STANDARD_INPUT or os.path.exists(name):  # noqa: PTH110 (never raises)
         if root := repository_of(Path.cwd()):
             Repository(root).refuse_ambiguous(name)
         is_folder = Path(name).is_dir()
-        fields = {} if is_folder else {"values": [], "environment": ""}
+        if not is_folder:
+            alone = evolve(alone, values=[], environment="")
         tops = {each.path for each in request.rendered.values()}
         trees = trees_of(Path(name).resolve(), tops.pop()) if is_folder and len(tops) == 1 else None
-        yield evolve(base, old=requested(_with(alone, filename=[name], **fields)), trees=trees, is_path=True)
+        yield evolve(base, old=requested(evolve(alone, filename=[name])), trees=trees, is_path=True)
     else:
-        with _revision(evolve(base, may_fail=True), _with(options, nodes="", cluster=""), request, requested) as found:
+        with _revision(evolve(base, may_fail=True), evolve(inputs, nodes="", cluster=""), request, requested) as found:
             yield found
 
 
 @contextmanager
-def _revision(
-    base: Versions, options: argparse.Namespace, request: Request, requested: Requested
-) -> Generator[Versions]:
+def _revision(base: Versions, inputs: InputOptions, request: Request, requested: Requested) -> Generator[Versions]:
     """Copy a revision to a scratch folder that mirrors the whole path, so that relative paths mean the same there."""
-    repository = _repository(options.earlier, request)
-    if options.earlier == "HEAD" and repository.is_unborn():
+    repository = _repository(base.name, request)
+    if base.name == "HEAD" and repository.is_unborn():
         yield base
         return
-    commit = repository.commit(options.earlier)
-    stage(f"reading {options.earlier}")
+    commit = repository.commit(base.name)
+    stage(f"reading {base.name}")
     with tempfile.TemporaryDirectory(prefix="clusterproof-") as scratch:
 
         def mirrored(name: str | Path) -> Path:
             # On macOS, the temporary folder is behind a link.
             return Path(Path(scratch).resolve(), *Path(name).resolve().parts[1:])
 
-        def existing(names: list[str]) -> list[str]:
+        def existing(names: Iterable[str]) -> list[str]:
             found = (repository.earlier_path(Path(each).resolve(), mirrored(repository.root)) for each in names)
             return [relative_path(each) for each in found if each is not None]
 
@@ -131,14 +126,18 @@ def _revision(
         for each in request.declarations:  # a check file that is new says how to read the old version, too
             if mirrored(each.file).parent.is_dir() and not os.path.lexists(mirrored(each.file)):
                 shutil.copyfile(each.file, mirrored(each.file))
-        fields: dict[str, Any] = {name: existing(getattr(options, name)) for name in ("filename", "kustomize")}
-        fields["target"] = "".join(existing([options.target] if options.target else []))
         is_new = not existing([each.removeprefix(KUSTOMIZE) for each in request.manifests])
-        fields["values"] = [next(iter(existing([each])), str(Path(each).resolve())) for each in options.values]
+        earlier = evolve(
+            inputs,
+            target="".join(existing([inputs.target] if inputs.target else [])),
+            filename=existing(inputs.filename),
+            kustomize=existing(inputs.kustomize),
+            values=[next(iter(existing([each])), str(Path(each).resolve())) for each in inputs.values],
+        )
         here = mirrored(".")
         here.mkdir(parents=True, exist_ok=True)
         with chdir(here):
-            old = None if is_new else requested(_with(options, **fields))
+            old = None if is_new else requested(earlier)
         yield evolve(base, old=old, directory=here, trees=trees)
 
 
@@ -159,7 +158,3 @@ def _repository(revision: str, request: Request) -> Repository:
             raise UsageError(f"--from {revision}: git ignores {name}, so no revision has it; {instead}")
     assert root is not None
     return Repository(root)
-
-
-def _with(options: argparse.Namespace, **changes: object) -> argparse.Namespace:
-    return argparse.Namespace(**{**vars(options), **changes})

@@ -64,6 +64,7 @@ class _Prepared:
 class Prover:
     """Checks the environments of one command."""
 
+    check: OneCheck
     comparison: Comparison | None = None
     found_rows: set[str] = attrs.Factory(set)
     """The names of `--workload` that some environment has had."""
@@ -71,12 +72,12 @@ class Prover:
 
     def report(self, turn: Turn) -> Report:
         """The report on an environment. Raises UsageError, and KeyboardInterrupt before the search."""
-        options, check = turn.options, check_of(turn.options, turn.asked)
-        with closing(ProgressLine(started=options.began)) as progress:
+        options, outputs, check = turn.call.options, turn.call.outputs, self.check
+        with closing(ProgressLine(started=turn.call.began)) as progress:
             with immediate_interrupts():
-                request = completed_for_command(turn.expanded, options.target)
+                request = completed_for_command(turn.expanded, turn.call.inputs.target)
                 if turn.environment:  # it has further inputs, and folders of its own
-                    check_destinations(options, request)
+                    check_destinations(outputs, request)
                 if is_cluster(request) and check.checkpoints:
                     raise UsageError(NO_CHECKPOINTS)
                 if self.comparison is None and request.events and any(map(is_under_git, request.manifests)):
@@ -87,31 +88,31 @@ class Prover:
         subject = prepared.subject
         fail_on: FailOn = "refuted" if subject.request.allow_undetermined else "undetermined"
         rows, breakage = prepared.rows, prepared.breakage
-        return check_report(result, subject, options, fail_on, expected, resolve, rows=rows, breakage=breakage)
+        return check_report(result, subject, outputs, fail_on, expected, resolve, rows=rows, breakage=breakage)
 
     def _prepared(self, turn: Turn, request: Request, progress: ProgressLine) -> _Prepared:
-        options, comparison = turn.options, self.comparison
+        options, comparison = turn.call.options, self.comparison
         if comparison is None:
             selects_later = bool(options.workload)
             whole = prepare_subject(turn.asked, request, progress, shows_capacity=True, selects_later=selects_later)
-            expected = expected_findings(whole, options, drill_names)
+            expected = expected_findings(whole, turn.call.outputs, drill_names)
             return _Prepared(subject=self._selected(whole, turn), expected=expected, rows=_named_rows(turn, whole))
         name = turn.environment or comparison.first
         earlier = comparison.earlier(name, request, progress)
         request, had_workloads = earlier.request_for_new(request), earlier.subject is not None
         whole = prepare_subject(turn.asked, request, progress, had_workloads=had_workloads, shows_capacity=True)
         earlier, whole = earlier.compared_with(whole)
-        expected = expected_findings(whole, options, drill_names)
+        expected = expected_findings(whole, turn.call.outputs, drill_names)
         selected = self._selected(whole, turn)
         subject, unchanged = earlier.changed_part(selected, whole, expected.accepted)
-        breakage = comparison.breakage(name, options, progress, _rows_of(selected) if options.workload else None)
+        breakage = comparison.breakage(name, progress, _rows_of(selected) if options.workload else None)
         mistakes = subject.mistakes and tuple(each for each in subject.mistakes if not breakage.explains(each))
         subject = attrs.evolve(subject, mistakes=mistakes)
         return _Prepared(subject, expected, _named_rows(turn, whole), earlier, unchanged, breakage)
 
     def _selected(self, subject: Subject, turn: Turn) -> Subject:
         """The subject with the searches that --workload and --part leave."""
-        names, part = turn.options.workload, part_of(turn.options)
+        names, part = turn.call.options.workload, part_of(turn.call.options)
         if names and not subject.is_cluster:
             raise UsageError(NEEDS_A_CLUSTER)
         if names:
@@ -129,7 +130,7 @@ class Prover:
 
 def _named_rows(turn: Turn, subject: Subject) -> Sequence[str]:
     """The names of `--workload` that are meant for an environment. Another one may have the others."""
-    names = turn.options.workload
+    names = turn.call.options.workload
     return [each for each in names if not turn.environment or objects_called(each, _rows_of(subject))]
 
 

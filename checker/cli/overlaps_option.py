@@ -2,13 +2,13 @@
 
 from __future__ import annotations
 
-import argparse
 import sys
 from contextlib import closing
 from pathlib import Path
 
 import attrs
 
+from clusterproof.checker.cli.invocation import Invocation
 from clusterproof.checker.cli.skipped_specifications import skipped_report
 from clusterproof.checker.k8s.drill.simulate.parallel import Runner
 from clusterproof.checker.k8s.overlaps.report.files import write_traces
@@ -28,37 +28,38 @@ from clusterproof.checker.running.one_search import OneSearch
 
 
 def searched_overlaps(
-    asked: Request, request: Request, search: OneSearch, options: argparse.Namespace, properties: Report | None
+    asked: Request, request: Request, search: OneSearch, call: Invocation, properties: Report | None
 ) -> Report:
     """Search, and write the files of `--out`. properties: the report for those that the user has named."""
     assert search.bounds.seconds is not None
-    earlier = baseline_for(request, options)
-    with closing(ProgressLine(started=options.began)) as progress:
+    outputs = call.outputs
+    earlier = baseline_for(request, outputs)
+    with closing(ProgressLine(started=call.began)) as progress:
         plan = planned_overlaps(request)
         is_interrupted = properties is not None and properties.is_interrupted
         effort = Effort(
-            deadline=options.began + search.bounds.seconds,
+            deadline=call.began + search.bounds.seconds,
             seed=search.seed or 0,
             runner=Runner(cores=search.workers, progress=progress.tasks, interrupted=is_interrupted),
             examples=search.examples or EXAMPLES,
-            proves_fixes=options.try_fixes != "off",
+            proves_fixes=call.options.try_fixes != "off",
         )
         result = plan.run(effort)
-    others = [*inputs_of(request), *map(Path, [*options.baseline, *destinations_of(options).values()])]
+    others = [*inputs_of(request), *map(Path, [*outputs.baseline, *destinations_of(outputs).values()])]
     how = Presentation(
         expected=ExpectedFindings(
-            accepted=plan.facts.accepted, earlier=earlier.findings, mistakes=earlier.mistakes, baseline=options.baseline
+            accepted=plan.facts.accepted, earlier=earlier.findings, mistakes=earlier.mistakes, baseline=outputs.baseline
         ),
-        evidence=write_traces(result, Path(options.out), others) if options.out else Evidence(),
+        evidence=write_traces(result, Path(outputs.out), others) if outputs.out else Evidence(),
         terminal=Terminal.of(sys.stdout),
         command=repeating_command(asked, "explore"),
-        verbose=options.verbose,
-        has_page=bool(options.html),
-        is_strict=options.strict,
+        verbose=outputs.is_verbose,
+        has_page="html" in outputs.files,
+        is_strict=outputs.is_strict,
         has_mistakes=properties is None,
     )
     report = overlaps_report(result, how)
-    if properties is not None or options.skipped:
-        report = joined_reports(report, properties or skipped_report(options))
+    if properties is not None or outputs.skipped:
+        report = joined_reports(report, properties or skipped_report(call))
     last = report.conclusion.exit_line(unread_count(plan.facts.coverage.omitted))
     return attrs.evolve(report, text=f"{report.text}\n{last}\n")

@@ -9,7 +9,12 @@ from collections.abc import Generator, Sequence
 from contextlib import contextmanager
 from pathlib import Path
 
+from attrs import evolve
+
+from clusterproof.checker.cli.invocation import InputOptions, Invocation
+from clusterproof.checker.cli.shared_options import outputs_of
 from clusterproof.checker.cli.skipped_specifications import with_skipped
+from clusterproof.checker.reports.output_options import OutputOptions
 from clusterproof.checker.request import builtins
 from clusterproof.checker.request.command_lines import SEARCHES
 from clusterproof.checker.request.errors import NoWorkloadError, UsageError, one_line
@@ -19,17 +24,17 @@ from clusterproof.wording import dashed
 
 
 @contextmanager
-def each_target(options: argparse.Namespace, paths: Sequence[str]) -> Generator[list[argparse.Namespace]]:
-    """The options for each system or check file among the paths. All other paths are manifests. Raises UsageError."""
+def each_target(options: argparse.Namespace, paths: Sequence[str]) -> Generator[list[Invocation]]:
+    """An invocation for each system or check file among the paths. All other paths are manifests. Raises UsageError."""
     is_named = has_input(options, paths)
     runs = _sorted(options, paths if is_named else [_nearest_path(options.command)])
     if is_named and options.command in SEARCHES:
         runs = [with_skipped(each, (*filter(is_python, paths), options.python)) for each in runs]
-        runs = [each for each in runs if each.has_manifests or each.skipped]
+        runs = [each for each in runs if each.has_manifests or each.outputs.skipped]
     try:
         yield runs
     except Exception as error:
-        if runs[0].filename and (told := _with_an_offer(error, runs[0])):
+        if runs[0].inputs.filename and (told := _with_an_offer(error, runs[0].outputs)):
             raise told from None
         raise
     finally:
@@ -39,11 +44,11 @@ def each_target(options: argparse.Namespace, paths: Sequence[str]) -> Generator[
 
 
 @contextmanager
-def one_target(options: argparse.Namespace, paths: Sequence[str]) -> Generator[argparse.Namespace]:
+def one_target(options: argparse.Namespace, paths: Sequence[str]) -> Generator[Invocation]:
     """Like `each_target`, for a command that takes only one system or check file."""
     with each_target(options, paths) as (first, *others):
         if others:
-            both = f"{name_of(first)} and {name_of(others[0])}"
+            both = f"{first.inputs.name} and {others[0].inputs.name}"
             raise UsageError(f"{both} each need a check of their own; write only one of them")
         yield first
 
@@ -79,12 +84,12 @@ def _has_unread_input() -> bool:
         return False
 
 
-def _with_an_offer(error: Exception, options: argparse.Namespace) -> UsageError | None:
+def _with_an_offer(error: Exception, outputs: OutputOptions) -> UsageError | None:
     """For an error about manifests with nothing to check, one that offers the specifications there, or an example."""
     from clusterproof.models.kubernetes.manifests.errors import NoManifestsError  # loads the model
 
-    example = f"To try an example, run `clusterproof {options.command} {builtins.DEFAULT}`."
-    offer = next((each.text for each in options.skipped), example)
+    example = f"To try an example, run `clusterproof {outputs.command} {builtins.DEFAULT}`."
+    offer = next((each.text for each in outputs.skipped), example)
     if isinstance(error, NoManifestsError):
         return UsageError(f"{error.file}: there are no manifests in this folder. {offer}")
     if not isinstance(error, NoWorkloadError):
@@ -95,8 +100,8 @@ def _with_an_offer(error: Exception, options: argparse.Namespace) -> UsageError 
     return told
 
 
-def _sorted(options: argparse.Namespace, paths: Sequence[str]) -> list[argparse.Namespace]:
-    """The options with each path as their `target`, or as one of their `-f`."""
+def _sorted(options: argparse.Namespace, paths: Sequence[str]) -> list[Invocation]:
+    """The invocations with each path as their target, or among their manifests."""
     if not all(paths):
         raise UsageError("a path is empty; write a file or a folder, or . for the current folder")
     targets = [each for each in paths if _is_target(each, is_alone=len(paths) == 1)]
@@ -105,15 +110,16 @@ def _sorted(options: argparse.Namespace, paths: Sequence[str]) -> list[argparse.
         runs = [("", manifests), *((each, []) for each in targets)]  # only check files take further manifests
     else:
         runs = [(each, manifests) for each in targets]
-    shared = vars(options) | {"skipped": (), "has_manifests": True}
+    inputs, outputs = InputOptions.of(options), outputs_of(options)
     return [
-        argparse.Namespace(**shared | {"target": target, "filename": [*own, *options.filename]}) for target, own in runs
+        Invocation(
+            options=options,
+            inputs=evolve(inputs, target=target, filename=[*own, *inputs.filename]),
+            outputs=evolve(outputs, target=target),
+            began=options.began,
+        )
+        for target, own in runs
     ]
-
-
-def name_of(options: argparse.Namespace) -> str:
-    """What the user has typed for one of the results of `each_target`."""
-    return str(options.target or " ".join(options.filename))
 
 
 def _is_target(path: str, *, is_alone: bool) -> bool:

@@ -7,8 +7,9 @@ from collections.abc import Generator
 from contextlib import chdir, contextmanager
 from pathlib import Path
 
+from clusterproof.checker.cli.shared_options import outputs_of
 from clusterproof.checker.k8s.reading.revisions import Repository
-from clusterproof.checker.reports.files.destinations import FOLDER_OPTIONS, STANDARD_OUTPUT, destinations_of
+from clusterproof.checker.reports.files.destinations import STANDARD_OUTPUT, destinations_of
 from clusterproof.checker.repository.isolation.border import repository_of
 
 
@@ -29,8 +30,9 @@ def among_tracked_files(options: argparse.Namespace) -> Generator[None]:
         def found(name: str) -> str:
             return name if not name or os.path.lexists(copy / name) else str(here / name)
 
-        results = destinations_of(options) | {name: getattr(options, name, "") for name in FOLDER_OPTIONS}
-        vars(options).update({k: str(here / path) for k, path in results.items() if path and path != STANDARD_OUTPUT})
+        outputs = outputs_of(options)
+        results = {**destinations_of(outputs), **outputs.folders}
+        vars(options).update({k: str(here / path) for k, path in results.items() if path != STANDARD_OUTPUT})
         options.nodes, options.cluster = found(options.nodes), found(options.cluster)
         options.values = [*map(found, options.values)]
         with chdir(copy):

@@ -2,7 +2,6 @@
 
 from __future__ import annotations
 
-import argparse
 from collections.abc import Callable, Sequence
 from pathlib import Path
 
@@ -10,7 +9,7 @@ import attrs
 
 from clusterproof.checker import work_clock
 from clusterproof.checker.cli.command_line import complain
-from clusterproof.checker.cli.paths import name_of
+from clusterproof.checker.cli.invocation import Invocation
 from clusterproof.checker.render.escape import printable
 from clusterproof.checker.reports.conclusion.answers import Answer
 from clusterproof.checker.reports.files.destinations import (
@@ -33,15 +32,15 @@ REFUTED = 1
 """This exit code comes before all others, because a counterexample is an answer."""
 
 
-def run_each(runs: Sequence[argparse.Namespace], search: Callable[[argparse.Namespace], Report]) -> int:
+def run_each(runs: Sequence[Invocation], search: Callable[[Invocation], Report]) -> int:
     """Report on each target, and return the exit code. A target that cannot be searched does not stop the others."""
     _check_options(runs)
-    reports = [_without_answer(name_of(each), "the command ended before it") for each in runs]
+    reports = [_without_answer(each.inputs.name, "the command ended before it") for each in runs]
     codes: dict[str, int] = {}
-    junit, is_saved = runs[0].junit, True
-    for number, options in enumerate(runs):
-        print(f"== {printable(name_of(options))}", flush=True)
-        reports[number], codes[name_of(options)] = _delivered(_with_own_folder(options, number + 1), search)
+    junit, is_saved = runs[0].outputs.files.get("junit"), True
+    for number, call in enumerate(runs):
+        print(f"== {printable(call.inputs.name)}", flush=True)
+        reports[number], codes[call.inputs.name] = _delivered(_with_own_folder(call, number + 1), search)
         if junit:  # after each target, so that a run that is killed leaves the answers that it has
             is_saved = deliver_suites(reports, junit)
         print()
@@ -54,39 +53,40 @@ def run_each(runs: Sequence[argparse.Namespace], search: Callable[[argparse.Name
     return code
 
 
-def _check_options(runs: Sequence[argparse.Namespace]) -> None:
+def _check_options(runs: Sequence[Invocation]) -> None:
     """Raise UsageError for a result that has room for only one target, or that would replace a target."""
-    files = destinations_of(runs[0])
+    files = destinations_of(runs[0].outputs)
     if others := files.keys() - {"junit"}:
         raise UsageError(f"--{min(others)} takes the result of one target; use --junit, or run the command for each")
-    if runs[0].baseline:
+    if runs[0].outputs.baseline:
         raise UsageError("--baseline has the findings of one target; run the command for each")
     if STANDARD_OUTPUT in files.values():
         raise UsageError("--junit -: with several targets, write the name of a file")
     for each in runs:
-        check_destinations(each, Request(target=each.target, manifests=tuple(each.filename)))
+        check_destinations(each.outputs, Request(target=each.inputs.target, manifests=tuple(each.inputs.filename)))
 
 
-def _with_own_folder(options: argparse.Namespace, number: int) -> argparse.Namespace:
-    """The options for one target. It has its own time limit, and its own folder for traces and pictures."""
-    file = options.target.rpartition(":")[0] if is_python(options.target) else options.target or "manifests"
-    out = options.out and str(Path(options.out, f"{number}-{Path(file.removesuffix('.py')).name}"))
-    return argparse.Namespace(**vars(options) | {"out": out, "junit": None, "began": work_clock.now()})
+def _with_own_folder(call: Invocation, number: int) -> Invocation:
+    """Each target has its own time limit, and its own folder for traces and pictures. All share the file of --junit."""
+    target = call.inputs.target
+    file = target.rpartition(":")[0] if is_python(target) else target or "manifests"
+    outputs = call.outputs.inside(f"{number}-{Path(file.removesuffix('.py')).name}")
+    return attrs.evolve(call, outputs=attrs.evolve(outputs, files={}), began=work_clock.now())
 
 
-def _delivered(options: argparse.Namespace, search: Callable[[argparse.Namespace], Report]) -> tuple[Report, int]:
+def _delivered(call: Invocation, search: Callable[[Invocation], Report]) -> tuple[Report, int]:
     try:
-        report = attrs.evolve(search(options), target=name_of(options))
+        report = attrs.evolve(search(call), target=call.inputs.name)
     except BrokenPipeError:
         raise
     except Exception as error:  # noqa: BLE001  (users see any error in one line)
         text, code = message_and_code(error)
         complain(text, code, place_of(error))
         why = "it could not be searched; see the log"  # an error may quote anything
-        report = _without_answer(name_of(options), why)
+        report = _without_answer(call.inputs.name, why)
         is_written(lambda: write_for_github(report))
         return report, code
-    return report, deliver(report, options)
+    return report, deliver(report, call.outputs)
 
 
 def _without_answer(target: str, why: str) -> Report:

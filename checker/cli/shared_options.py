@@ -4,6 +4,7 @@ from __future__ import annotations
 
 import argparse
 
+from clusterproof.checker.reports.output_options import OutputOptions
 from clusterproof.checker.reports.report_files import REPORT_FILES
 from clusterproof.checker.request.errors import UsageError
 from clusterproof.checker.request.request import is_number
@@ -43,6 +44,22 @@ def add_finding_options(parser: argparse._ActionsContainer, examples: str, *, ha
     for name, kind in REPORT_FILES.items():
         if has_from or not kind.needs_earlier:
             parser.add_argument(f"--{name}", metavar="FILE|-", help=kind.help)
+
+
+def outputs_of(options: argparse.Namespace) -> OutputOptions:
+    """What `prove`, `explore` or `drill` is to report."""
+    given = {name: value for name, value in vars(options).items() if value}
+    return OutputOptions(
+        command=options.command,
+        files={name: given[name] for name in REPORT_FILES if name in given},
+        folders={name: given[name] for name in ("out", "write_fixes", "checkpoint", "resume") if name in given},
+        baseline=options.baseline,
+        has_earlier=getattr(options, "earlier", None) is not None,
+        saved_dump=given.get("save_dump"),
+        is_verbose=options.verbose,
+        has_statistics="stats" in given,
+        is_strict=options.strict,
+    )
 
 
 def about_one_environment(options: argparse.Namespace) -> str:

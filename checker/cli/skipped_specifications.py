@@ -5,7 +5,6 @@ They are recognized by their text, because only a file that the user has named m
 
 from __future__ import annotations
 
-import argparse
 import re
 import shlex
 import sys
@@ -15,6 +14,7 @@ from pathlib import Path
 
 import attrs
 
+from clusterproof.checker.cli.invocation import Invocation
 from clusterproof.checker.render.html.document import Document, Table
 from clusterproof.checker.reports.conclusion.breakage import Breakage
 from clusterproof.checker.reports.conclusion.gaps import Gap
@@ -33,24 +33,25 @@ _SYSTEM = re.compile(r"^(system *(:.*)?=|def system\(|from clusterproof\S* impor
 _TEST = re.compile(r"(.*/)?(tests?/.*|test_[^/]*|[^/]*_test\.py|conftest\.py)")
 
 
-def with_skipped(options: argparse.Namespace, targets: Sequence[str]) -> argparse.Namespace:
-    """The options with `skipped`, the gap for the specifications that no target names, and with `has_manifests`.
+def with_skipped(call: Invocation, targets: Sequence[str]) -> Invocation:
+    """The invocation with a gap for the specifications that no target names.
 
     A folder that has only specifications is not read, because it would be refused.
     """
-    named = {_file_of(each).resolve() for each in targets}
+    inputs, named = call.inputs, {_file_of(each).resolve() for each in targets}
     files, manifests = list[Path](), list[str]()
-    for name in options.filename:
+    for name in inputs.filename:
         found, has_manifests = _contents(Path(name))
         files += (each for each in found if each.resolve() not in named)
-        if has_manifests or not found or options.target or options.python:
+        if has_manifests or not found or inputs.target or inputs.python:
             manifests.append(name)
-    fields = {
-        "skipped": [_gap([*dict.fromkeys(map(str, files))], options.command)] if files else [],
-        "filename": manifests or options.filename,
-        "has_manifests": bool(manifests or options.kustomize or options.live or not options.filename),
-    }
-    return argparse.Namespace(**vars(options) | fields)
+    skipped = [_gap([*dict.fromkeys(map(str, files))], call.outputs.command)] if files else []
+    return attrs.evolve(
+        call,
+        inputs=attrs.evolve(inputs, filename=manifests or inputs.filename),
+        outputs=attrs.evolve(call.outputs, skipped=skipped),
+        has_manifests=bool(manifests or inputs.kustomize or inputs.live or not inputs.filename),
+    )
 
 
 def _file_of(target: str) -> Path:
@@ -94,11 +95,11 @@ def _gap(files: Sequence[str], command: str) -> Gap:
     )
 
 
-def skipped_report(options: argparse.Namespace) -> Report:
+def skipped_report(call: Invocation) -> Report:
     """The report that only names the skipped specifications. Raises UsageError."""
-    asked = Request(manifests=tuple(options.filename))
-    check_destinations(options, asked)
-    report = report_without_search(listed(options.filename), Breakage(gaps=options.skipped), Terminal.of(sys.stdout))
-    title, line = f"clusterproof {options.command}", command_of(asked, options.command)
+    asked, outputs = Request(manifests=tuple(call.inputs.filename)), call.outputs
+    check_destinations(outputs, asked)
+    report = report_without_search(listed(asked.manifests), Breakage(gaps=outputs.skipped), Terminal.of(sys.stdout))
+    title, line = f"clusterproof {outputs.command}", command_of(asked, outputs.command)
     page = partial(Document, title=title, command=line, headline=report.headline, grade="waiting", table=Table.of(()))
-    return attrs.evolve(report, command="explore" if options.command == "explore" else report.command, document=page)
+    return attrs.evolve(report, command="explore" if outputs.command == "explore" else report.command, document=page)

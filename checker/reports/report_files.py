@@ -34,8 +34,6 @@ class Report:
     """The name of the command."""
     target: str = ""
     """What it is about, if the command has several reports."""
-    command_line: str = ""
-    """The command line that repeats the whole run, if its page may have that of one environment."""
     result: Any
     """The DrillResult of a drill, or the ReportData of a check or a random search."""
     answers: Sequence[Answer]

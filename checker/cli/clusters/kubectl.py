@@ -12,6 +12,7 @@ from collections.abc import Callable, Sequence
 from clusterproof.checker.answering.reexecution import Consent
 from clusterproof.checker.cli.arguments import Parser, request_of
 from clusterproof.checker.cli.clusters.instants import instant_of_target, run_of_trace, step_number, trace_at
+from clusterproof.checker.cli.invocation import InputOptions
 from clusterproof.checker.render.escape import printable
 from clusterproof.checker.request.errors import UsageError, unknown
 from clusterproof.checker.request.request import is_number
@@ -78,8 +79,7 @@ def _instant(options: argparse.Namespace, target: str) -> Instant:
     if target and (found := trace_at(target)):
         trace, whole = run_of_trace(found[0], Consent.of(options))
         return whole.instant(step_number(*found, len(trace.steps)))
-    options.target = target
-    return instant_of_target(request_of(options), target)
+    return instant_of_target(request_of(options, InputOptions.of(options, target=target)), target)
 
 
 def _escaped(text: str) -> str:

@@ -10,6 +10,7 @@ import graphviz  # type: ignore[import-untyped]
 
 from clusterproof.checker.answering.resolving import expanded
 from clusterproof.checker.cli.arguments import request_of
+from clusterproof.checker.cli.invocation import InputOptions
 from clusterproof.checker.k8s.drill.planning import planned_drill
 from clusterproof.checker.k8s.drill.report.coverage import gaps_of
 from clusterproof.checker.k8s.drill.report.service_map import service_map
@@ -29,8 +30,8 @@ def drilled_map(options: argparse.Namespace) -> tuple[graphviz.Digraph, str]:
     for name in ONLY_FOR_STATES:
         if getattr(options, name):
             raise UsageError(f"--{name} does not change the map; leave it out, or choose an event with --event")
-    options.target = options.what
-    asked = attrs.evolve(request_of(options), drill=DrillChoice(events=tuple(options.event)))
+    inputs = InputOptions.of(options, target=options.what)
+    asked = attrs.evolve(request_of(options, inputs), drill=DrillChoice(events=tuple(options.event)))
     request = expanded(asked)
     with closing(ProgressLine()) as progress:
         with progress.stages():

@@ -18,6 +18,7 @@ from clusterproof.checker.cli.each_environment import Turn, covered_by, each_env
 from clusterproof.checker.cli.explain_option import explain_codes, is_explained
 from clusterproof.checker.cli.from_option import planned_comparison
 from clusterproof.checker.cli.input_options import input_fields
+from clusterproof.checker.cli.invocation import InputOptions, Invocation
 from clusterproof.checker.cli.paths import has_input, one_target
 from clusterproof.checker.cli.ray_option import machines_at, ray_address_of
 from clusterproof.checker.cli.shared_options import cores_of
@@ -46,7 +47,7 @@ from clusterproof.checker.reports.conclusion.baseline import baseline_for
 from clusterproof.checker.reports.conclusion.source_rows import SourceRow
 from clusterproof.checker.reports.diagnostics.comment import Summary
 from clusterproof.checker.reports.environments import Environments, of_further
-from clusterproof.checker.reports.files.destinations import check_destinations, deliver, destinations_of, inputs_of
+from clusterproof.checker.reports.files.destinations import check_destinations, deliver, inputs_of
 from clusterproof.checker.reports.report_files import Report
 from clusterproof.checker.reports.terminal.layout import Terminal
 from clusterproof.checker.reports.terminal.output import NOT_WRITTEN, is_written
@@ -80,36 +81,40 @@ def run(options: argparse.Namespace) -> int:
         return _run(own)
 
 
-def _run(options: argparse.Namespace) -> int:
+def _run(call: Invocation) -> int:
+    options = call.options
     if options.drain:
-        return _drain(options)
+        return _drain(call)
     refuse_to_lose_fixes(options.write_fixes)
     if options.earlier is None:
-        return _one_version(options)
+        return _one_version(call)
     with closing(ProgressLine()) as progress:
         with progress.stages():
-            asked, request, planned = planned_comparison(options, _request, partial(_needs_plan, options))
+            asked, request, planned = planned_comparison(
+                call, partial(_request, options), partial(_needs_plan, options)
+            )
         if planned is not None:
-            return _compare(Turn(options=options, asked=asked, expanded=request), planned, progress)
+            return _compare(Turn(call=call, asked=asked, expanded=request), planned, progress)
     return _without_plan(request, options)
 
 
-def _one_version(options: argparse.Namespace) -> int:
+def _one_version(call: Invocation) -> int:
     """Answer for each environment. --explain and --write-fixes are about the default one, which the report names."""
+    options = call.options
     with closing(ProgressLine()) as progress, progress.stages():
-        asked = _request(options)
+        asked = _request(options, call.inputs)
         request = expanded(asked)
-    require_input(request, options.target)
-    check_destinations(options, request)
+    require_input(request, call.inputs.target)
+    check_destinations(call.outputs, request)
     save_dump(options, request)
     if not _needs_plan(options, request):
         return _without_plan(request, options)
-    whole, drilled = Turn(options=options, asked=asked, expanded=request), list[_Drilled]()
+    whole, drilled = Turn(call=call, asked=asked, expanded=request), list[_Drilled]()
     covered = Covered() if options.explain or options.write_fixes else covered_by(whole)
     answer = partial(_report_of_environment, drilled)
     with deferred_interrupts():
         report = _joined(each_environment(whole, covered, answer), options) if covered.names else answer(whole)
-        code = deliver(attrs.evolve(report, inputs=inputs_of(request)), options)
+        code = deliver(attrs.evolve(report, inputs=inputs_of(request)), call.outputs)
         for plan, result, out in drilled if options.out else ():
             if not is_written(partial(_save_traces, plan, result, Path(out))):
                 return code or NOT_WRITTEN
@@ -131,21 +136,22 @@ def _needs_plan(options: argparse.Namespace, request: Request) -> bool:
 
 def _report_of_environment(drilled: list[_Drilled], turn: Turn) -> Report:
     """Drill one environment, and add it to a list. Raises UsageError, and KeyboardInterrupt before it has a plan."""
-    options, request, name = turn.options, turn.expanded, environment_of(turn.expanded)
-    is_further = name in getattr(options, "environments", ())[1:]
-    baseline = baseline_for(request, options) if options.baseline else None
+    options, outputs, request = turn.call.options, turn.call.outputs, turn.expanded
+    name = environment_of(request)
+    is_further = name in outputs.environments[1:]
+    baseline = baseline_for(request, outputs) if options.baseline else None
     with closing(ProgressLine()) as progress:
         with immediate_interrupts(), progress.stages():
             if is_further:  # it has further inputs, and a folder of its own
-                check_destinations(options, request)
+                check_destinations(outputs, request)
             plan = planned_drill(request)
         explained = _explained_rows(plan, options)
         if options.out:
             refuse_large(plan.cluster)
-        found = _drilled(plan, options, explained, progress)
+        found = _drilled(plan, turn.call, explained, progress)
     result = attrs.evolve(found if baseline is None else since_baseline(found, baseline), is_strict=options.strict)
     result = with_weaknesses(result, request.drill)
-    drilled.append((plan, result, options.out))
+    drilled.append((plan, result, outputs.out))
     left_out = () if turn.environment else environments_of(request)[1:]
     summary = None if baseline is None else baseline_summary(result, baseline, options.baseline, left_out)
     report = _report(result, summary, turn, explained, plan.facts.manifests.status.inventory.context)
@@ -172,7 +178,7 @@ def _joined(found: Environments, options: argparse.Namespace) -> Report:
 @deferred_interrupts()
 def _compare(whole: Turn, planned: ReviewPlan, progress: ProgressLine) -> int:
     """Answer --from, and return the exit code. --explain and --write-fixes are about the default environment."""
-    options, asked = whole.options, whole.asked
+    options, asked = whole.call.options, whole.asked
     explained = _explained_rows(planned.first.new, options)
     is_asked = bool(options.verbose or explained or options.write_fixes or options.html)
     with _runner(options, progress) as runner:
@@ -182,8 +188,8 @@ def _compare(whole: Turn, planned: ReviewPlan, progress: ProgressLine) -> int:
         turn = attrs.evolve(whole, asked=in_environment(asked, name) if review.has_choice else asked)
         reports[name] = _report(each.result, None, turn, explained if each is review.first else ())
     report = review_report(review, reports, Terminal.of(sys.stdout), verbose=options.verbose)
-    line = repeating_command(asked, "drill")
-    code = deliver(attrs.evolve(report, inputs=inputs_of(whole.expanded), command_line=line), options)
+    page = partial(_page_of_change, report, asked)
+    code = deliver(attrs.evolve(report, inputs=inputs_of(whole.expanded), document=page), whole.call.outputs)
     return _write_fixes(review.first.ordinary, options, code)
 
 
@@ -204,22 +210,23 @@ def _write_fixes(result: DrillResult, options: argparse.Namespace, code: int) ->
     return code
 
 
-def _drain(options: argparse.Namespace) -> int:
+def _drain(call: Invocation) -> int:
     """Answer --drain, and return the exit code."""
+    options = call.options
     with closing(ProgressLine()) as progress, progress.stages():
-        request = expanded(_request(options))
-    check_destinations(options, request)
+        request = expanded(_request(options, call.inputs))
+    check_destinations(call.outputs, request)
     save_dump(options, request)
     with closing(progress), progress.stages():
         report = drain_report(options, request)
-    return deliver(report, options)
+    return deliver(report, call.outputs)
 
 
 def _report(
     result: DrillResult, summary: Summary | None, turn: Turn, explained: Sequence[str], context: str = ""
 ) -> Report:
     """The report. Differences stand alone, unless the user asks for more. context: that of kubectl."""
-    options, terminal = turn.options, Terminal.of(sys.stdout)
+    options, terminal = turn.call.options, Terminal.of(sys.stdout)
     parts = [summary.text(terminal, is_whole=options.verbose)] if summary else []
     if result.drain is not None and not (summary or explained):
         remarks = () if options.verbose else node_remarks(result, result.drain)
@@ -260,16 +267,21 @@ def _document(result: DrillResult, asked: Request) -> Document:
     return drill_document(result, asked)
 
 
+def _page_of_change(worst: Report, asked: Request) -> Document:
+    """It shows one environment, and has the command for all."""
+    assert worst.document is not None
+    return attrs.evolve(worst.document(), command=repeating_command(asked, "drill"))
+
+
 def _save_traces(plan: DrillPlan, result: DrillResult, directory: Path) -> None:
     for line in write_traces(plan, result, directory):
         print(line, file=sys.stderr)
 
 
-def _drilled(
-    plan: DrillPlan, options: argparse.Namespace, explained: Sequence[str], progress: ProgressLine
-) -> DrillResult:
+def _drilled(plan: DrillPlan, call: Invocation, explained: Sequence[str], progress: ProgressLine) -> DrillResult:
     """The result for one version."""
-    is_whole = destinations_of(options) or options.verbose or options.write_fixes or options.baseline or is_github()
+    options = call.options
+    is_whole = call.outputs.files or options.verbose or options.write_fixes or options.baseline or is_github()
 
     def before_fixes(result: DrillResult) -> set[str] | None:
         """Show the causes. If the screen is the only output, limit the search to the fixes that it has space for."""
@@ -301,9 +313,9 @@ def _number(text: str | None, option: str, maximum: int) -> int | None:
     return None if text is None else int(text)
 
 
-def _request(options: argparse.Namespace) -> Request:
+def _request(options: argparse.Namespace, inputs: InputOptions) -> Request:
     """The request for these arguments, before it is expanded."""
-    fields = input_fields(options)
+    fields = input_fields(options, inputs)
     settings = fields.pop("settings") | parse_settings(options.set)
     if options.startup is not None:
         settings["startup"] = options.startup
@@ -325,7 +337,7 @@ def _request(options: argparse.Namespace) -> Request:
         seed=_number(options.seed, "--seed", MAX_SEED),
         placements=_number(options.placements, "--placements", MAX_PLACEMENTS),
     )
-    return Request(target=options.target, settings=settings, accept=tuple(options.accept), drill=choice, **fields)
+    return Request(target=inputs.target, settings=settings, accept=tuple(options.accept), drill=choice, **fields)
 
 
 def _list_units(request: Request) -> int:

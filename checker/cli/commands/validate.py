@@ -21,7 +21,7 @@ from clusterproof.checker.render.escape import printable
 from clusterproof.checker.reports.files.explained_prefix import write_explained_prefix
 from clusterproof.checker.reports.terminal.layout import Terminal
 from clusterproof.checker.reports.terminal.output import NOT_WRITTEN, not_written
-from clusterproof.checker.request.command_lines import further_options, repeating_command
+from clusterproof.checker.request.command_lines import repeating_command
 from clusterproof.checker.request.errors import UsageError
 from clusterproof.checker.request.merging import parse_settings
 from clusterproof.checker.request.python_targets import load_object
@@ -86,6 +86,6 @@ def _written(options: argparse.Namespace, subject: Subject, result: LogResult) -
         yield "wrote", options.json
     if options.out and result.failures:
         bounds, settings = parse_bounds(options.bound, _BOUNDS), parse_settings(options.set)
-        asked = Request(target=options.target, settings=settings, bounds=bounds, options=further_options(vars(options)))
+        asked = Request(target=options.target, settings=settings, bounds=bounds, options=options.further)
         line = repeating_command(asked, "validate", shlex.quote(options.log))
         yield from write_explained_prefix(result, subject, Path(options.out), line)
