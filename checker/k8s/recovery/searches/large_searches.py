@@ -42,6 +42,10 @@ GENERAL_STATES_FACTOR = 10
 """Both count the states of the engine `termination`. The general engines find about this many for the same work."""
 MAX_GENERAL_PODS = 3
 """With more pods, that factor shrinks in proportion. For 20 pods, ten times the states took 42 seconds and 1 GiB."""
+STATES_OF_A_POD = 20
+"""About the states that the general engines need for each pod and placement, before they see the end of any run."""
+BRIEF_SHARE = 0.05
+"""The share of its allowance that a search gets if it can prove nothing, and no counterexample is within its reach."""
 MAX_ADDED_STATES = 100_000
 """The allowance of a search that `--event all` adds for a circular wait, if named faults rule out the others."""
 
@@ -91,12 +95,24 @@ def with_allowed_work(plan: EventPlan, group: WorkloadGroup, subject: Subject, *
     pods = max(1, len(system.initial_states[0].pods))
     own = min(MAX_STATES, MAX_WORK // pods) if counts_pods else MAX_STATES
     if subject.incomplete:  # without all placements, more states would prove nothing
-        return attrs.evolve(system, bounds=attrs.evolve(system.bounds, states=own))
+        share = BRIEF_SHARE if counts_pods and _has_nothing_in_reach(plan, subject, own // pods) else 1
+        return attrs.evolve(system, bounds=attrs.evolve(system.bounds, states=own), general_states_factor=share)
     states = max(own, min(MAX_STATES, plan.allowances_of(group) * MAX_WORK // pods))
     # The general engines get no further allowances, because a few times the states would hardly prove a replica more.
     general = own * max(1, GENERAL_STATES_FACTOR * MAX_GENERAL_PODS // max(pods, MAX_GENERAL_PODS))
     bounds = attrs.evolve(system.bounds, states=states)
     return attrs.evolve(system, bounds=bounds, general_states_factor=general / max(states, 1))
+
+
+def _has_nothing_in_reach(plan: EventPlan, subject: Subject, states_per_pod: int) -> bool:
+    """Whether a search of some placements could neither follow a run to its end, nor refute anything before that.
+
+    It goes breadth-first through all of them. Only a placement that is broken already fails plain recovery at once.
+    """
+    placements = subject.system.initial_states
+    is_too_wide = states_per_pod < STATES_OF_A_POD * len(placements)
+    is_healthy = all(pod.ready for each in placements for pod in each.pods.values())
+    return stopped_by(subject.incomplete) is StoppedBy.STATES and plan.additions.is_plain and is_too_wide and is_healthy
 
 
 def exceeding_the_model(plan: EventPlan, group: WorkloadGroup) -> StopReason:
