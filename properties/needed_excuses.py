@@ -5,8 +5,8 @@ from __future__ import annotations
 from itertools import islice
 
 from clusterproof import Claims, claim, eventually_always
-from clusterproof.excuses import Excuse
 from clusterproof.models.kubernetes.components import daemonset_controller
+from clusterproof.models.kubernetes.excuses import Excuse
 from clusterproof.models.kubernetes.setup.initial.pod_pools import pod_pools
 from clusterproof.models.kubernetes.state import Cluster
 from clusterproof.models.kubernetes.state.names import DaemonSetId, DeploymentId

@@ -12,7 +12,9 @@ from clusterproof.checker.k8s.mistakes.rules import lost_services
 from clusterproof.checker.k8s.mistakes.rules.table import OF_ONE_VERSION
 from clusterproof.checker.reports.conclusion.reason import Reason
 from clusterproof.checker.results.codes import CODES_OF_CHECKS, CODES_OF_REPORTS
-from clusterproof.limits import Effect, LimitKind
+from clusterproof.checker.results.limit_kinds import LimitKind
+from clusterproof.limits import Effect
+from clusterproof.models.kubernetes.limit_kinds import ModelLimitKind
 from clusterproof.wording import capitalized
 from manual import escaped, table
 
@@ -21,7 +23,9 @@ def caveats() -> None:
     """Print the caveats, in one table for each effect."""
     for effect in Effect:
         print(f"\n**{effect.value}**")
-        kinds = sorted((kind for kind in LimitKind if kind.effect is effect), key=lambda kind: kind.code)
+        kinds = sorted(
+            (kind for kind in (*LimitKind, *ModelLimitKind) if kind.effect is effect), key=lambda kind: kind.code
+        )
         table(("code", "what was left out"), ((f"`{kind.code}`", capitalized(kind.left_out)) for kind in kinds))
 
 

@@ -10,6 +10,7 @@ from collections.abc import Callable, Iterator, Sequence
 
 from clusterproof.checker.check.single_faults import Results
 from clusterproof.checker.results.audit import Ticking
+from clusterproof.checker.results.limit_kinds import LimitKind
 from clusterproof.checker.results.result import PropertyResult, apply_limits
 from clusterproof.checker.results.stop_reason import BoundReached, StoppedBy, stopped_by
 from clusterproof.checker.results.verdict import Verdict
@@ -17,7 +18,7 @@ from clusterproof.checker.search.shared.answers import EngineRun, has_clock
 from clusterproof.checker.search.shared.fixed_claims import fixed_claims_of
 from clusterproof.checker.search.shared.monitor import LIVENESS
 from clusterproof.checker.search.shared.slow_steps import own_slow_steps
-from clusterproof.limits import Limit, LimitKind
+from clusterproof.limits import Limit
 from clusterproof.runtime.clock import LAST_SECONDS, TICKS, seconds_left
 from clusterproof.runtime.compiled import Compiled
 from clusterproof.runtime.instances import PropertyInstance

@@ -7,8 +7,9 @@ from collections.abc import Iterator, Mapping
 from typing import Any, get_args
 
 from clusterproof.checker.check.origins import Origins
+from clusterproof.checker.results.limit_kinds import LimitKind
 from clusterproof.data_classes import frozen
-from clusterproof.limits import Limit, LimitKind
+from clusterproof.limits import Limit
 from clusterproof.networks import Network
 from clusterproof.runtime.records import alternatives, hints_of_fields
 from clusterproof.state_class import is_state_class

@@ -23,6 +23,7 @@ from clusterproof.checker.kernel.steps import Call, Semantics
 from clusterproof.checker.kernel.verdicts import Verdicts, Violation
 from clusterproof.checker.results.audit import SecondOpinion
 from clusterproof.checker.results.evidence import Kind, Source
+from clusterproof.checker.results.limit_kinds import LimitKind
 from clusterproof.checker.results.result import CheckResult, PropertyResult, limited
 from clusterproof.checker.results.stop_reason import NO_TIME, StoppedBy
 from clusterproof.checker.results.trace import Trace
@@ -35,7 +36,7 @@ from clusterproof.checker.search.shared.monitor import NO_DEADLOCK
 from clusterproof.checker.search.shared.options import Options
 from clusterproof.checker.search.shared.stopping import Cut, Watchdog
 from clusterproof.errors import SpecError, TimeIsRead, UserCodeError
-from clusterproof.limits import Limit, LimitKind
+from clusterproof.limits import Limit
 from clusterproof.runtime.compiled import Compiled
 from clusterproof.runtime.instances import PropertyInstance
 from clusterproof.system import Bounds

@@ -8,7 +8,8 @@ from enum import Enum
 from typing import Any
 
 from clusterproof.checker.check.origins import Origins
-from clusterproof.limits import Limit, LimitKind
+from clusterproof.checker.results.limit_kinds import LimitKind
+from clusterproof.limits import Limit
 from clusterproof.processes.labels import DONE
 from clusterproof.processes.process import Process
 

@@ -10,7 +10,7 @@ from clusterproof.checker.reports.conclusion.reason import Reason
 from clusterproof.checker.reports.terminal.layout import Terminal
 from clusterproof.checker.request.errors import unknown
 from clusterproof.checker.results.codes import CODES_OF_CHECKS, CODES_OF_REPORTS
-from clusterproof.limits import LimitKind
+from clusterproof.checker.results.limit_kinds import LimitKind
 
 
 def explain_codes(codes: Sequence[str]) -> int:
@@ -37,10 +37,11 @@ def is_explained(name: str) -> bool:
 
 def _short_meanings() -> Iterator[tuple[str, str]]:
     """The codes without an example. One may come twice: `only-node` is both a finding and a caveat."""
+    from clusterproof.models.kubernetes.limit_kinds import ModelLimitKind
     from clusterproof.properties.catalogue import CATALOGUE  # loads the model
 
     yield from (CODES_OF_CHECKS | CODES_OF_REPORTS).items()
-    for kind in LimitKind:
+    for kind in (*LimitKind, *ModelLimitKind):
         yield kind.code, f"With this caveat, a proof leaves out {kind.left_out} {kind.effect.value}"
     for name, parts in CATALOGUE.items():  # a finding without a known cause has the name of its property
         yield name, f"This property of clusters says: {parts[0].doc}"

@@ -26,7 +26,8 @@ from clusterproof.checker.repository.namespace_ties import (
 from clusterproof.checker.repository.units import CHART, Rendered
 from clusterproof.checker.repository.variants import WORKLOADS
 from clusterproof.groups import grouped
-from clusterproof.limits import Limit, LimitKind
+from clusterproof.limits import Limit
+from clusterproof.models.kubernetes.limit_kinds import ModelLimitKind
 from clusterproof.models.kubernetes.manifests.kinds import CLUSTER_SCOPED
 from clusterproof.models.kubernetes.manifests.resources import Resource, leaves, ref_to, with_lines_of, with_text
 
@@ -145,4 +146,4 @@ def workloads_of_unit(unit: Rendered) -> list[Resource]:
 
 def limit_of(workload: Resource, assumed: str) -> Limit:
     """The limit for an assumption about the namespace of a workload."""
-    return Limit(LimitKind.UNMODELLED_PROGRAM, str(ref_to(workload)), assumed, advice=ADVICE)
+    return Limit(ModelLimitKind.UNMODELLED_PROGRAM, str(ref_to(workload)), assumed, advice=ADVICE)

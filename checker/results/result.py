@@ -14,6 +14,7 @@ from clusterproof.checker.results.coverage import Coverage
 from clusterproof.checker.results.displayed import Displayed
 from clusterproof.checker.results.event_names import stored_event, with_event_names
 from clusterproof.checker.results.evidence import ON_EVERY_STATE, Judged, Kind, Source
+from clusterproof.checker.results.limit_kinds import LimitKind
 from clusterproof.checker.results.reasons import joined_reasons, parts_of
 from clusterproof.checker.results.reductions import Reduction, in_order, is_reduced, reductions_json
 from clusterproof.checker.results.scenarios import PlayedScenarios
@@ -24,7 +25,7 @@ from clusterproof.checker.results.variety import FieldVariety
 from clusterproof.checker.results.verdict import FailOn, Verdict, combined, exit_code
 from clusterproof.data_classes import frozen
 from clusterproof.groups import grouped
-from clusterproof.limits import Effect, Limit, LimitKind
+from clusterproof.limits import Effect, Limit
 from clusterproof.wording import with_object
 
 VERSION = 1

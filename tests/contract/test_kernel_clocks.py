@@ -27,9 +27,9 @@ from clusterproof import (
 from clusterproof.checker import testing
 from clusterproof.checker.check import check_system, finer_clocks
 from clusterproof.checker.check.assumptions import SLOW_STEPS
+from clusterproof.checker.results.limit_kinds import LimitKind
 from clusterproof.checker.results.verdict import Verdict
 from clusterproof.checker.search.replay.replay import ReplayError, replay_steps
-from clusterproof.limits import LimitKind
 from clusterproof.runtime.compiled import Compiled
 
 Worker = NewType("Worker", int)

@@ -24,12 +24,12 @@ from clusterproof import (
 from clusterproof.checker.check import check_system
 from clusterproof.checker.explore import explore_system
 from clusterproof.checker.kernel import verdicts as kernel
+from clusterproof.checker.results.limit_kinds import LimitKind
 from clusterproof.checker.results.reductions import Reduction
 from clusterproof.checker.results.result import CheckResult, PropertyResult
 from clusterproof.checker.results.verdict import Verdict
 from clusterproof.checker.search.walks.summaries import PythonWalks
 from clusterproof.fairness import Fairness
-from clusterproof.limits import LimitKind
 from clusterproof.runtime.compiled import Compiled
 
 Check = Callable[..., CheckResult]

@@ -7,7 +7,7 @@ from typing import Any
 import pytest
 
 from clusterproof import Claims, Component, System, Timer, always, claim, label, process, require, state
-from clusterproof.limits import LimitKind
+from clusterproof.checker.results.limit_kinds import LimitKind
 from clusterproof.testing import Verdict, check_system, explore_system
 
 pytestmark = pytest.mark.slow

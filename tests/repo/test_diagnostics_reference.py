@@ -22,7 +22,8 @@ from clusterproof.checker.k8s.drill.reference.entries import MESSAGES, entries, 
 from clusterproof.checker.k8s.drill.rules.table import RULES
 from clusterproof.checker.reports.conclusion.reason import Reason
 from clusterproof.checker.results.codes import CODES, CODES_OF_CHECKS, CODES_OF_REPORTS
-from clusterproof.limits import LimitKind
+from clusterproof.checker.results.limit_kinds import LimitKind
+from clusterproof.models.kubernetes.limit_kinds import ModelLimitKind
 from clusterproof.models.kubernetes.manifests.patches import merged
 from clusterproof.properties.catalogue import CATALOGUE
 
@@ -111,7 +112,7 @@ def printable_codes(checkout):
     assert literal
     assert shown
     tables = (*CODES, *RULES, *CODES_OF_CHECKS, *CODES_OF_REPORTS, *CATALOGUE)
-    return sorted({*tables, *(each.code for each in (*LimitKind, *Reason)), *literal, *shown})
+    return sorted({*tables, *(each.code for each in (*LimitKind, *ModelLimitKind, *Reason)), *literal, *shown})
 
 
 @pytest.mark.parametrize("command", ["prove", "check", "explore", "drill"])

@@ -10,9 +10,9 @@ from support.kubernetes.clusters import deployment
 from support.kubernetes.custom_controllers import controller, otofu_system
 
 from clusterproof import Claims, Component, System, always, claim, require, state
-from clusterproof.limits import LimitKind
 from clusterproof.models.kubernetes.check_scope import USER_ACTIONS
 from clusterproof.models.kubernetes.custom import controller_system, process
+from clusterproof.models.kubernetes.limit_kinds import ModelLimitKind
 from clusterproof.properties.nodes import no_double_binding
 from clusterproof.testing import SpecWarning, Verdict, check, check_system, explore, system_from
 
@@ -32,7 +32,7 @@ def test_a_controller_is_proved_only_under_actions_that_happen(name):
     if name in POSSIBLE:
         assert (result.verdict, limits) == (Verdict.PROVED, set())
     else:
-        assert (result.verdict, limits) == (Verdict.UNDETERMINED, {(LimitKind.IMPOSSIBLE_ACTION, name)})
+        assert (result.verdict, limits) == (Verdict.UNDETERMINED, {(ModelLimitKind.IMPOSSIBLE_ACTION, name)})
         assert Verdict.PROVED not in {one.verdict for one in result.properties}
 
 

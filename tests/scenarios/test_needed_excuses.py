@@ -12,7 +12,7 @@ from support.kubernetes.builder import apart, app, as_text, node, webhook, workl
 from clusterproof.checker.cli import main
 from clusterproof.checker.k8s.recovery.caveats import guarantees
 from clusterproof.checker.k8s.recovery.searches.event_search import EventSearch
-from clusterproof.excuses import Excuse
+from clusterproof.models.kubernetes.excuses import Excuse
 from clusterproof.system import Bounds
 
 pytestmark = [pytest.mark.slow, pytest.mark.usefixtures("in_empty_folder")]

@@ -14,7 +14,7 @@ from support.kubernetes.builder import scaled_object, service, workload
 from clusterproof import Claims, Component, always, claim, require, state, step, unbounded, weak
 from clusterproof.checker.cli import main
 from clusterproof.checker.k8s.recovery.searches import large_searches
-from clusterproof.limits import LimitKind
+from clusterproof.models.kubernetes.limit_kinds import ModelLimitKind
 from clusterproof.testing import (
     Cluster,
     Machine,
@@ -216,4 +216,4 @@ def test_a_caveat_about_one_workload_stands_on_the_others(asked):
 
     (verdict,) = (each for each in result.properties if each.object_name == "Deployment/db")
     for limits in (verdict.limits, *(each.limits for each in result.cells)):
-        assert LimitKind.UNMODELLED_PROGRAM in {each.kind for each in limits}
+        assert ModelLimitKind.UNMODELLED_PROGRAM in {each.kind for each in limits}

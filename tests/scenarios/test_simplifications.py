@@ -39,8 +39,9 @@ from clusterproof.checker.k8s.recovery import planning, variants
 from clusterproof.checker.k8s.recovery.caveats import guarantees
 from clusterproof.checker.k8s.recovery.caveats.simplifications import Cover, Simplification
 from clusterproof.checker.k8s.recovery.plan import EventPlan
+from clusterproof.checker.results.limit_kinds import LimitKind
 from clusterproof.checker.testing.building import source_of
-from clusterproof.limits import Limit, LimitKind
+from clusterproof.limits import Limit
 from clusterproof.testing import system_from
 
 pytestmark = [pytest.mark.slow, pytest.mark.usefixtures("in_empty_folder")]

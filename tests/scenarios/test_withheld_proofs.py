@@ -13,9 +13,10 @@ from support.kubernetes.changes import workload
 
 from clusterproof.checker.reports.terminal.caveats import caveats_of
 from clusterproof.checker.results.cell import EventCell
+from clusterproof.checker.results.limit_kinds import LimitKind
 from clusterproof.checker.results.result import CheckResult
 from clusterproof.checker.results.verdict import Verdict
-from clusterproof.limits import Limit, LimitKind
+from clusterproof.limits import Limit
 
 pytestmark = pytest.mark.usefixtures("in_empty_folder")
 

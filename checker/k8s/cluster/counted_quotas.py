@@ -20,13 +20,14 @@ from clusterproof.checker.k8s.cluster.quota_reach import STORED_PODS, CountedPod
 from clusterproof.checker.request.inputs import Inputs
 from clusterproof.checker.request.request import RECOVERY, UNREACHABLE_QUOTAS, Request
 from clusterproof.groups import grouped
-from clusterproof.limits import Limit, LimitKind
+from clusterproof.limits import Limit
 from clusterproof.models.kubernetes import api
 from clusterproof.models.kubernetes.api.admission import ResourceQuota
 from clusterproof.models.kubernetes.api.refs import Ref
 from clusterproof.models.kubernetes.decisions.admission.pod_creation import PodOrigin, with_defaults
 from clusterproof.models.kubernetes.decisions.admission.surroundings import Surroundings
 from clusterproof.models.kubernetes.decisions.resource_quota import COUNTED_KINDS, pod_compute_usage
+from clusterproof.models.kubernetes.limit_kinds import ModelLimitKind
 from clusterproof.models.kubernetes.manifests.pod_specs import pod_origins, with_pod_specs
 from clusterproof.models.kubernetes.setup.constants.dropped_quotas import is_about_claims
 from clusterproof.wording import counted, some_of
@@ -145,4 +146,4 @@ def _limits(manifests: api.Manifests, dumped: CountedPods, unreachable: Sequence
             )
         for reason in reasons:
             detail = f"stay within {Ref.to(quota)}, although {reason}"
-            yield from (Limit(LimitKind.UNMODELLED_PROGRAM, str(each.owner), detail) for each in near)
+            yield from (Limit(ModelLimitKind.UNMODELLED_PROGRAM, str(each.owner), detail) for each in near)

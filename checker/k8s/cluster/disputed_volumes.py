@@ -11,10 +11,11 @@ import attrs
 
 from clusterproof.checker.k8s.cluster.assumed_storage import storage_of
 from clusterproof.checker.request.inputs import Inputs
-from clusterproof.limits import Limit, LimitKind
+from clusterproof.limits import Limit
 from clusterproof.models.kubernetes import api
 from clusterproof.models.kubernetes.api.refs import Ref
 from clusterproof.models.kubernetes.api.storage import PersistentVolume
+from clusterproof.models.kubernetes.limit_kinds import ModelLimitKind
 from clusterproof.models.kubernetes.manifests.load import load_resources
 from clusterproof.models.kubernetes.manifests.resources import Resource
 from clusterproof.models.kubernetes.setup.workloads import (
@@ -40,7 +41,9 @@ def without_disputed_volumes(inputs: Inputs) -> Inputs:
     if not users:
         return inputs
     limits = (
-        Limit(LimitKind.UNMODELLED_INPUT, name, f"{volume}, which is given twice", advice="Check one copy at a time.")
+        Limit(
+            ModelLimitKind.UNMODELLED_INPUT, name, f"{volume}, which is given twice", advice="Check one copy at a time."
+        )
         for name, volume in users.items()
     )
     changed = with_each_workload(first, lambda each: _without_claims(each) if full_name(each) in users else each)

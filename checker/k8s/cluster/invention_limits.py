@@ -7,10 +7,11 @@ from collections.abc import Collection, Iterator
 from clusterproof.checker.k8s.cluster.facts.storage import CLAIM, claims_of
 from clusterproof.checker.k8s.cluster.nodes.assumed_labels import pod_requirements
 from clusterproof.checker.k8s.cluster.workload_index import WorkloadIndex
-from clusterproof.limits import Limit, LimitKind
+from clusterproof.limits import Limit
 from clusterproof.models.kubernetes import api
 from clusterproof.models.kubernetes.api.refs import Ref
 from clusterproof.models.kubernetes.api.topology import CONTROL_PLANE_LABELS
+from clusterproof.models.kubernetes.limit_kinds import ModelLimitKind
 from clusterproof.models.kubernetes.setup.workloads import full_name, replicas_of, template_of, workloads_of
 
 GIVE_NODES = "To check your own nodes, add --nodes FILE."
@@ -33,7 +34,9 @@ def limits_of_labels(manifests: api.Manifests, topology: api.Topology, shunned: 
                 assumed.append(
                     f"run on nodes without the label {term.topology_key}, where its anti-affinity has no effect"
                 )
-        yield from (Limit(LimitKind.UNMODELLED_PROGRAM, full_name(workload), e, advice=GIVE_NODES) for e in assumed)
+        yield from (
+            Limit(ModelLimitKind.UNMODELLED_PROGRAM, full_name(workload), e, advice=GIVE_NODES) for e in assumed
+        )
 
 
 def unread_claims(manifests: api.Manifests, missing: Collection[Ref]) -> list[Ref]:
@@ -49,7 +52,7 @@ def limits_of_claims(manifests: api.Manifests, shared: Collection[Ref], unread: 
             if claim in unread:
                 detail = f"{claim}, which could not be read"
                 yield Limit(
-                    LimitKind.UNMODELLED_INPUT,
+                    ModelLimitKind.UNMODELLED_INPUT,
                     full_name(workload),
                     detail,
                     advice="Correct the manifest of that claim.",
@@ -57,4 +60,4 @@ def limits_of_claims(manifests: api.Manifests, shared: Collection[Ref], unread: 
             elif claim in shared:
                 assumed = f"be able to mount {claim} on any number of nodes"
                 advice = "To check its real access mode, add the manifest of that claim."
-                yield Limit(LimitKind.UNMODELLED_PROGRAM, full_name(workload), assumed, advice=advice)
+                yield Limit(ModelLimitKind.UNMODELLED_PROGRAM, full_name(workload), assumed, advice=advice)

@@ -13,10 +13,11 @@ from clusterproof.checker.k8s.drill.simulate.subjects import all_subjects, subje
 from clusterproof.checker.k8s.overlaps.clusters import has_room_for_two_events, with_needed
 from clusterproof.checker.k8s.overlaps.sweep import is_replicated
 from clusterproof.groups import grouped
-from clusterproof.limits import Limit, LimitKind
+from clusterproof.limits import Limit
 from clusterproof.models.kubernetes.api.needs import API_SERVER
 from clusterproof.models.kubernetes.api.refs import Ref
 from clusterproof.models.kubernetes.explain.other_programs import other_programs
+from clusterproof.models.kubernetes.limit_kinds import ModelLimitKind
 from clusterproof.models.kubernetes.setup.workloads import full_name, template_of, workloads_of
 
 EVERY_SUBJECT = "*"
@@ -44,7 +45,7 @@ def _limits(facts: Facts) -> Iterator[tuple[str, Limit]]:
     for each in cluster.dependencies:
         if each.is_certain and each.service not in known:
             assumed = f"answer {each.workload} at all times, because it is not simulated"
-            yield each.workload, Limit(LimitKind.UNMODELLED_PROGRAM, each.service, assumed)
+            yield each.workload, Limit(ModelLimitKind.UNMODELLED_PROGRAM, each.service, assumed)
 
 
 def _elections(facts: Facts) -> Iterator[tuple[str, Limit]]:
@@ -68,4 +69,7 @@ def _preemptions(cluster: DrilledCluster) -> Iterator[tuple[str, Limit]]:
         rival = max((name for name in priorities if name not in simulated), key=priorities.__getitem__, default="")
         for name in map(full_name, application.workloads):
             if rival and priorities[rival] > specs[name].priority:
-                yield name, Limit(LimitKind.UNMODELLED_PROGRAM, rival, "preempt no pod, although capacity may be short")
+                yield (
+                    name,
+                    Limit(ModelLimitKind.UNMODELLED_PROGRAM, rival, "preempt no pod, although capacity may be short"),
+                )

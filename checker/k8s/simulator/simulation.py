@@ -28,7 +28,7 @@ from clusterproof.checker.search.simulator.records import OwnActionError, StepLi
 from clusterproof.checker.search.walks.context import WalkContext
 from clusterproof.data_classes import define
 from clusterproof.errors import ImpureError, UserCodeError
-from clusterproof.excuses import Excuse
+from clusterproof.models.kubernetes.excuses import Excuse
 from clusterproof.models.kubernetes.property_names import SURVIVE
 from clusterproof.properties.needed_excuses import needed_excuses
 from clusterproof.runtime.compiled import Compiled

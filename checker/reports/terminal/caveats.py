@@ -10,14 +10,14 @@ from attrs import evolve
 from clusterproof.checker.results.cell import LIMITED, CellKey
 from clusterproof.checker.results.result import CheckResult
 from clusterproof.groups import grouped
-from clusterproof.limits import Limit, LimitKind
+from clusterproof.limits import BaseLimitKind, Limit
 from clusterproof.wording import capitalized, series, some_of
 
 
 class Caveat(NamedTuple):
     """The same limit of one or more objects."""
 
-    kind: LimitKind
+    kind: BaseLimitKind
     text: str
     cells: frozenset[CellKey]
 

@@ -12,7 +12,6 @@ from clusterproof.checker.reports.conclusion.report_data import ReportData
 from clusterproof.checker.reports.terminal.caveats import caveats_of
 from clusterproof.checker.reports.terminal.proof_basis import merged_limits
 from clusterproof.checker.reports.terminal.table_layout import GAP, table_lines
-from clusterproof.checker.reports.terminal.wait_advice import advice_for, how_to_fail
 from clusterproof.checker.request.question import RECOVERY_PROPERTIES
 from clusterproof.checker.results.cell import (
     LIMITED,
@@ -155,6 +154,10 @@ def legend(outcome: ReportData) -> Iterator[tuple[str, list[str]]]:
 
 def _waiting_lines(waiting: Sequence[EventCell]) -> Iterator[str]:
     """Why pods may wait, and what to do about it. Causes with the same advice share a line."""
+    if not waiting:
+        return
+    from clusterproof.checker.reports.terminal.wait_advice import advice_for, how_to_fail  # loads the model
+
     for advice, cells in grouped((advice_for(each), each) for each in waiting).items():
         excused = ((("zone" if e.event == ZONE_LOST else "node", e.excuse), e.workload) for e in cells)
         causes = (
@@ -162,5 +165,4 @@ def _waiting_lines(waiting: Sequence[EventCell]) -> Iterator[str]:
             for (unit, why), own in grouped(dict.fromkeys(excused).keys()).items()
         )
         yield " ".join((*causes, advice))
-    if waiting:
-        yield how_to_fail(waiting)
+    yield how_to_fail(waiting)

@@ -3,7 +3,7 @@
 from collections.abc import Sequence
 
 from clusterproof.checker.results.cell import WORKER_LOST, ZONE_LOST, EventCell
-from clusterproof.excuses import Excuse
+from clusterproof.models.kubernetes.excuses import Excuse
 
 DELETE_NODE = (
     "If the node will not return, make sure that it is powered off, and then delete its Node object. "

@@ -11,6 +11,7 @@ from attrs import evolve, field
 from clusterproof.checker.interrupts import immediate_interrupts
 from clusterproof.checker.results.audit import Audit
 from clusterproof.checker.results.evidence import Evidence, Judged, Kind, Source
+from clusterproof.checker.results.limit_kinds import LimitKind
 from clusterproof.checker.results.reasons import NEVER_GIVEN, NO_CLAIM, Raised, StatesSeen, joined_reasons, parts_of
 from clusterproof.checker.results.reductions import Reduction
 from clusterproof.checker.results.result import SearchCounts
@@ -28,7 +29,7 @@ from clusterproof.claims import RESPONSES, Property
 from clusterproof.data_classes import frozen
 from clusterproof.errors import ImpureError, UnsupportedStep, UserCodeError
 from clusterproof.fairness import Fairness
-from clusterproof.limits import Limit, LimitKind
+from clusterproof.limits import Limit
 from clusterproof.runtime.compiled import Compiled
 from clusterproof.runtime.instances import Instance, PropertyInstance, Step
 from clusterproof.wording import dashed

@@ -7,9 +7,10 @@ import re
 from collections.abc import Iterator
 from typing import Literal, NamedTuple
 
-from clusterproof.limits import Limit, LimitKind
+from clusterproof.limits import Limit
 from clusterproof.models.kubernetes.api import Container, PodSpec
 from clusterproof.models.kubernetes.api.needs import API_SERVER
+from clusterproof.models.kubernetes.limit_kinds import ModelLimitKind
 from clusterproof.models.kubernetes.manifests.masking.known_words import ELECTION
 
 Role = Literal["scheduler", "readiness-gate", "leader-election"]
@@ -41,7 +42,7 @@ class OtherProgram(NamedTuple):
         """The limit of the proofs about a workload that depends on it."""
         detail = ASSUMED_TO[self.role].format(name=self.name)
         advice = _DECLARE_THE_LEADER if self.role == "leader-election" else ""
-        return Limit(LimitKind.UNMODELLED_PROGRAM, workload, detail, annotation_advice=advice)
+        return Limit(ModelLimitKind.UNMODELLED_PROGRAM, workload, detail, annotation_advice=advice)
 
 
 def other_programs(spec: PodSpec) -> Iterator[OtherProgram]:

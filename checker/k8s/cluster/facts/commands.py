@@ -12,8 +12,10 @@ from collections.abc import Collection, Iterable, Iterator, Mapping
 from attrs import Factory
 
 from clusterproof.checker.k8s.cluster.facts.record import Fact, FactKind
+from clusterproof.checker.results.limit_kinds import LimitKind
 from clusterproof.data_classes import frozen
-from clusterproof.limits import Limit, LimitKind
+from clusterproof.limits import Limit
+from clusterproof.models.kubernetes.limit_kinds import ModelLimitKind
 
 
 @frozen(kw_only=True)
@@ -41,8 +43,8 @@ class Command:
 def _limit(fact: Fact, advice: str, *, voids: bool) -> Limit:
     is_simulated = fact.kind in DRILL.honours and fact.kind is not FactKind.TINY_LIMIT  # which it reports as a mistake
     if voids and not is_simulated:  # the sentence of a declared fact recommends the drill
-        return Limit(LimitKind.UNMODELLED_INPUT, str(fact.about), f"whether its pods {fact.assumed}")
-    kind = LimitKind.DECLARED_FACT if voids else LimitKind.UNMODELLED_PROGRAM
+        return Limit(ModelLimitKind.UNMODELLED_INPUT, str(fact.about), f"whether its pods {fact.assumed}")
+    kind = LimitKind.DECLARED_FACT if voids else ModelLimitKind.UNMODELLED_PROGRAM
     return Limit(kind, str(fact.about), fact.assumed, fact.is_minor, advice)
 
 

@@ -7,10 +7,10 @@ from clusterproof.checker.k8s.recovery.room.growth import OTHER_MACHINE
 from clusterproof.checker.results.cell import EventCell, joined_cell
 from clusterproof.checker.results.contradicted import cell_without_proof
 from clusterproof.checker.results.evidence import Kind, Source
+from clusterproof.checker.results.limit_kinds import LimitKind
 from clusterproof.checker.results.result import CheckResult, PropertyResult
 from clusterproof.checker.results.trace import Trace
 from clusterproof.checker.results.verdict import Verdict
-from clusterproof.limits import LimitKind
 
 
 def with_open_growth(plan: EventPlan, result: CheckResult) -> CheckResult:

@@ -12,8 +12,9 @@ from clusterproof.checker.k8s.recovery.caveats.left_out import UNFINISHED, unpla
 from clusterproof.checker.k8s.recovery.caveats.simplifications import Cover, Simplification
 from clusterproof.checker.k8s.recovery.plan import Guard, WorkloadGroup
 from clusterproof.checker.k8s.recovery.questions import DRAIN
+from clusterproof.checker.results.limit_kinds import LimitKind
 from clusterproof.groups import grouped
-from clusterproof.limits import Limit, LimitKind
+from clusterproof.limits import Limit
 from clusterproof.models.kubernetes.one_way_needs import OneWayNeed, Wait, guards_deletions, serving_workloads
 from clusterproof.models.kubernetes.state.admission_scope import WebhookScope
 from clusterproof.wording import listed, some_of

@@ -15,14 +15,15 @@ from clusterproof.checker.k8s.recovery.plan import EventPlan, WorkloadGroup
 from clusterproof.checker.k8s.recovery.questions import UNASKED_KINDS
 from clusterproof.checker.request.errors import UsageError
 from clusterproof.checker.request.request import Request
-from clusterproof.excuses import ZONE_REASONS, Excuse, reason_for_a_zone
+from clusterproof.checker.results.limit_kinds import LimitKind
 from clusterproof.groups import grouped
-from clusterproof.limits import Limit, LimitKind
+from clusterproof.limits import Limit
 from clusterproof.models.kubernetes.api.refs import Ref
 from clusterproof.models.kubernetes.api.status import PodStatus
 from clusterproof.models.kubernetes.api.topology import ZONE
 from clusterproof.models.kubernetes.components.lost_zones import can_lose_zone_of, nodes_in_zone_of, worker_of_each_zone
 from clusterproof.models.kubernetes.decisions.node_lifecycle import zone_name
+from clusterproof.models.kubernetes.excuses import ZONE_REASONS, Excuse
 from clusterproof.models.kubernetes.setup.initial.pod_pools import pod_pools
 from clusterproof.models.kubernetes.state.scope import ClusterScope
 from clusterproof.properties.excuses import excuses, has_tied_claim
@@ -56,7 +57,7 @@ def waiting_lines(plan: EventPlan, without_pods: set[str]) -> Iterator[str]:
     by_excuse = grouped(found)
     for excuse in (each for each in dict.fromkeys([*ZONE_REASONS, *Excuse]) if each in by_excuse):
         names = some_of(sorted({*by_excuse[excuse]}), MAX_NAMES)
-        yield DetailLine(f"{names} may wait until a lost zone returns, because {reason_for_a_zone(excuse)}.")
+        yield DetailLine(f"{names} may wait until a lost zone returns, because {excuse.for_a_zone}.")
 
 
 def _waiting_in(group: WorkloadGroup, whole: WholeCluster) -> Iterator[tuple[Excuse, str]]:

@@ -8,7 +8,8 @@ from clusterproof.checker.k8s.cluster.nodes.shared_servers import needed_workers
 from clusterproof.checker.k8s.recovery.plan import EventPlan
 from clusterproof.checker.k8s.recovery.questions import Question
 from clusterproof.checker.results.cell import WORKER_LOST
-from clusterproof.limits import Limit, LimitKind
+from clusterproof.checker.results.limit_kinds import LimitKind
+from clusterproof.limits import Limit
 from clusterproof.wording import dashed, series
 
 

@@ -11,7 +11,8 @@ from clusterproof.checker.k8s.cluster.whole import WholeCluster
 from clusterproof.checker.k8s.recovery.caveats.simplifications import Cover, Simplification
 from clusterproof.checker.k8s.recovery.plan import WorkloadGroup
 from clusterproof.checker.request.inputs import Inputs
-from clusterproof.limits import Limit, LimitKind
+from clusterproof.checker.results.limit_kinds import LimitKind
+from clusterproof.limits import Limit
 from clusterproof.models.kubernetes import api
 from clusterproof.models.kubernetes.api.needs import ANNOTATION
 from clusterproof.models.kubernetes.api.operators import MAY_RUN_TWICE

@@ -19,12 +19,13 @@ from clusterproof.checker.k8s.recovery.questions import Question, with_questions
 from clusterproof.checker.k8s.recovery.room.shared_drains import SharedDrains, lacks_room
 from clusterproof.checker.k8s.recovery.searches.event_search import EventResult, EventSearch
 from clusterproof.checker.results.cell import SIMULATED, EventCell, joined_cell
+from clusterproof.checker.results.limit_kinds import LimitKind
 from clusterproof.checker.results.stop_reason import INTERRUPTED, StoppedBy, StopReason
 from clusterproof.checker.results.verdict import Verdict
 from clusterproof.checker.running.groups.scheduler import Scheduler
 from clusterproof.data_classes import define
 from clusterproof.groups import grouped
-from clusterproof.limits import Limit, LimitKind
+from clusterproof.limits import Limit
 from clusterproof.properties.nodes import drain_is_not_blocked
 from clusterproof.wording import dashed, some_of
 

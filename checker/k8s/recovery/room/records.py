@@ -9,7 +9,8 @@ from clusterproof.checker.k8s.recovery.plan import GroupRecords, WorkloadGroup
 from clusterproof.checker.k8s.recovery.questions import Question
 from clusterproof.checker.k8s.recovery.room.bound import Start, has_room, may_need_its_node
 from clusterproof.checker.k8s.recovery.room.settling import Room, Settlement, gets_new_pods
-from clusterproof.limits import Limit, LimitKind
+from clusterproof.checker.results.limit_kinds import LimitKind
+from clusterproof.limits import Limit
 from clusterproof.wording import counted, listed, some_of
 
 _WHOLE_CLUSTER = (object(),)

@@ -18,11 +18,11 @@ from clusterproof.checker.k8s.recovery.room.whole_cluster import WholeSearch
 from clusterproof.checker.k8s.recovery.room.witnesses import Witnesses
 from clusterproof.checker.k8s.recovery.searches.event_search import EventResult, EventSearch
 from clusterproof.checker.results.cell import EventCell, joined_cell
+from clusterproof.checker.results.limit_kinds import LimitKind
 from clusterproof.checker.results.result import PropertyResult
 from clusterproof.checker.results.verdict import Verdict
 from clusterproof.deadlines import Overdue
 from clusterproof.groups import grouped
-from clusterproof.limits import LimitKind
 from clusterproof.properties.workloads import CONVERGE
 
 Simulate = Callable[[EventPlan], list[EventSearch]]

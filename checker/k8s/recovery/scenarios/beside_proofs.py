@@ -21,6 +21,7 @@ from clusterproof.checker.k8s.recovery.scenarios.written import WrittenCluster, 
 from clusterproof.checker.k8s.recovery.variants import within_the_allowance
 from clusterproof.checker.results.cell import CellKey, EventCell, joined_cell
 from clusterproof.checker.results.evidence import Evidence, Kind, Source
+from clusterproof.checker.results.limit_kinds import LimitKind
 from clusterproof.checker.results.result import CheckResult, PropertyResult
 from clusterproof.checker.results.scenarios import PlayedScenarios
 from clusterproof.checker.results.stop_reason import INTERRUPTED, share_of
@@ -30,7 +31,6 @@ from clusterproof.checker.search.shared.time_left import TimeLeft
 from clusterproof.data_classes import define
 from clusterproof.deadlines import Overdue
 from clusterproof.groups import grouped, reachable
-from clusterproof.limits import LimitKind
 from clusterproof.properties.workloads import CONVERGE
 
 _OF_DRAINS = (LimitKind.HELD_DRAIN, LimitKind.DRAIN_OF_OTHERS)

@@ -13,14 +13,15 @@ from clusterproof.checker.k8s.recovery.questions import LOSS, REBOOT, UNASKED_KI
 from clusterproof.checker.k8s.simulator.scenarios import Scenario
 from clusterproof.checker.request.request import FaultChoice, Request
 from clusterproof.checker.results.cell import MAY_WAIT, EventCell, joined_cell
+from clusterproof.checker.results.limit_kinds import LimitKind
 from clusterproof.checker.results.result import CheckResult, PropertyResult
 from clusterproof.checker.results.verdict import Verdict
 from clusterproof.checker.search.shared.time_left import TimeLeft
-from clusterproof.excuses import Excuse
 from clusterproof.groups import grouped
-from clusterproof.limits import Limit, LimitKind
+from clusterproof.limits import Limit
 from clusterproof.models.kubernetes.api.refs import Ref
 from clusterproof.models.kubernetes.check_scope import FAULTS
+from clusterproof.models.kubernetes.excuses import Excuse
 from clusterproof.properties.needed_excuses import NEEDS_NO_EXCUSE, WITHOUT_EXCUSES
 from clusterproof.properties.workloads import CONVERGE
 

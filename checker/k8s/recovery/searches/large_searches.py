@@ -18,12 +18,13 @@ from clusterproof.checker.k8s.recovery.questions import Question
 from clusterproof.checker.request.request import Request
 from clusterproof.checker.request.subject import Subject
 from clusterproof.checker.results.evidence import Kind, Source
+from clusterproof.checker.results.limit_kinds import LimitKind
 from clusterproof.checker.results.reasons import ONLY_SIMULATED, joined_reasons, parts_of
 from clusterproof.checker.results.result import CheckResult, PropertyKey, PropertyResult
 from clusterproof.checker.results.stop_reason import StoppedBy, StopReason, stopped_by
 from clusterproof.checker.results.verdict import Verdict
 from clusterproof.groups import grouped
-from clusterproof.limits import Effect, Limit, LimitKind
+from clusterproof.limits import Effect, Limit
 from clusterproof.models.kubernetes.manifests.limits import MAX_REPLICAS, replicas_option
 from clusterproof.models.kubernetes.setup.workloads import full_name, replicas_of, workloads_of
 from clusterproof.runtime.compiled import Compiled

@@ -9,13 +9,14 @@ from clusterproof.checker.k8s.recovery.plan import EventPlan
 from clusterproof.checker.k8s.recovery.searches.large_searches import limits_in, only_simulated
 from clusterproof.checker.k8s.simulator.simulation import Simulation
 from clusterproof.checker.results.evidence import Evidence, Kind, Source
+from clusterproof.checker.results.limit_kinds import LimitKind
 from clusterproof.checker.results.reasons import NEVER_SEARCHED
 from clusterproof.checker.results.result import CheckResult, Exploration, PropertyResult
 from clusterproof.checker.results.stop_reason import StopReason
 from clusterproof.checker.results.verdict import Verdict
 from clusterproof.checker.running.joined_properties import joined
 from clusterproof.checker.running.unexplored import unexplored
-from clusterproof.limits import Limit, LimitKind
+from clusterproof.limits import Limit
 
 UNFINISHED = StopReason("The simulation of this event did not finish.")
 

@@ -1,4 +1,4 @@
-"""The reasons for which a cell reads `may wait`. Reports use them without loading the model."""
+"""The reasons for which a cell reads `may wait`."""
 
 from enum import Enum
 
@@ -25,6 +25,16 @@ class Excuse(Enum):
         """Whether enough faults and drains make every workload need it, so that it says nothing about a manifest."""
         return self in (Excuse.SECOND_WORKER, Excuse.DRAIN)
 
+    @property
+    def for_a_zone(self) -> str:
+        """Its words after the loss of a zone."""
+        return ZONE_REASONS.get(self, self.value)
+
+    @property
+    def briefly(self) -> str:
+        """A usual excuse in fewer words; empty for the others."""
+        return _SHORT_REASONS.get(self, "")
+
 
 ZONE_REASONS = {
     Excuse.CLAIM: "a disk is stored there or is still in use there",
@@ -34,7 +44,10 @@ ZONE_REASONS = {
 }
 """The words for the excuses that read differently for a zone."""
 
-
-def reason_for_a_zone(excuse: Excuse) -> str:
-    """The words for an excuse after the loss of a zone."""
-    return ZONE_REASONS.get(excuse, excuse.value)
+_SHORT_REASONS = {
+    Excuse.STATEFUL_SET: "StatefulSet",
+    Excuse.CLAIM: "volume",
+    Excuse.PIN: "no other node is allowed",
+    Excuse.NEED: "needs a workload that waits",
+    Excuse.KEPT_APART: "anti-affinity; at least half stay ready",
+}
