@@ -24,7 +24,7 @@ def prove(scratch: Path, *words: str, cpu_seconds: int = AN_HOUR) -> tuple[Measu
 
 
 def drill(scratch: Path, *words: str) -> Measured:
-    """Return the resources of `drill`, without a JSON report, for which it would try many more fixes."""
+    """Return the resources of `drill`."""
     return _run(scratch, ["drill", *words], AN_HOUR)
 
 

@@ -78,7 +78,7 @@ def test_a_check_file_keeps_its_exit_codes(name, enter):
 
 def test_the_keys_of_a_drill_count(enter):
     """They are `needs`, `twice` and `kinds`."""
-    ran = drill(f"{enter('0.2.0.dev2/every-key.yaml')} --json a.json")
+    ran = drill(f"{enter('0.2.0.dev2/every-key.yaml')} -v --json a.json")
 
     assert "sessions" in services(ran)
     assert any("cart" in each["workload"] for each in ran.data["changes"])

@@ -13,6 +13,7 @@ from pathlib import Path
 from typing import Any
 
 import pytest
+from support.kubernetes.drills import with_all_fixes
 
 from clusterproof.checker.cli import main
 
@@ -58,7 +59,8 @@ def test_drill(
     monkeypatch.chdir(tmp_path)
     Path("k8s.yaml").write_text(manifests)
 
-    main([*shlex.split(head.rpartition("$ clusterproof ")[2]), "-f", "k8s.yaml", "--cores=1", "--json=out.json"])
+    with with_all_fixes():
+        main([*shlex.split(head.rpartition("$ clusterproof ")[2]), "-f", "k8s.yaml", "--cores=1", "--json=out.json"])
 
     answers = "".join(f"{line}\n" for line in report(json.loads(Path("out.json").read_text()), capsys.readouterr().out))
     if request.config.getoption("--rewrite-snapshots"):

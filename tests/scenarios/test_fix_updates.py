@@ -125,7 +125,7 @@ def test_a_drill_tries_the_update(pods: int, *, is_full: bool) -> None:
     """New tolerations come with another strategy if the quota has no room for a further pod."""
     web = workload(replicas=2, pod={"tolerations": [{"operator": "Exists"}]})
 
-    (fix,) = run_on("drill --event=worker-lost", web, service(), quota({"pods": pods})).data["questions"]
+    (fix,) = run_on("drill -v --event=worker-lost", web, service(), quota({"pods": pods})).data["questions"]
 
     assert (fix["kind"], "strategy" in fix["cause"]) == ("leave-lost-nodes", is_full)
 

@@ -180,7 +180,7 @@ def _compare(whole: Turn, planned: ReviewPlan, progress: ProgressLine) -> int:
     """Answer --from, and return the exit code. --explain and --write-fixes are about the default environment."""
     options, asked = whole.call.options, whole.asked
     explained = _explained_rows(planned.first.new, options)
-    is_asked = bool(options.verbose or explained or options.write_fixes or options.html)
+    is_asked = bool(options.verbose or explained or options.write_fixes)
     with _runner(options, progress) as runner:
         review = planned.run(runner, has_scenes=_has_scenes(options), needs_fixes=is_asked, is_whole=bool(explained))
     reports = {}
@@ -281,10 +281,10 @@ def _save_traces(plan: DrillPlan, result: DrillResult, directory: Path) -> None:
 def _drilled(plan: DrillPlan, call: Invocation, explained: Sequence[str], progress: ProgressLine) -> DrillResult:
     """The result for one version."""
     options = call.options
-    is_whole = call.outputs.files or options.verbose or options.write_fixes or options.baseline or is_github()
+    is_whole = bool(options.verbose or options.write_fixes or options.baseline)
 
     def before_fixes(result: DrillResult) -> set[str] | None:
-        """Show the causes. If the screen is the only output, limit the search to the fixes that it has space for."""
+        """Show the causes, and limit the search to the fixes that the screen has space for."""
         if progress.stream.isatty():
             progress.preview(Screen(result).preview)
         if is_whole:
@@ -292,10 +292,13 @@ def _drilled(plan: DrillPlan, call: Invocation, explained: Sequence[str], progre
         return explained_workloads(result, explained) if explained else Screen(result).needs_fixes()
 
     with _runner(options, progress) as runner:
-        has_fixes = not (options.node or options.zone) or bool(options.write_fixes)
-        is_brief = not (is_whole or explained or options.out)
         return plan.run(
-            runner, has_scenes=_has_scenes(options), has_fixes=has_fixes, is_brief=is_brief, before_fixes=before_fixes
+            runner,
+            has_scenes=_has_scenes(options),
+            has_fixes=not (options.node or options.zone) or bool(options.write_fixes),
+            is_brief=not (is_whole or explained or options.out or call.outputs.files or is_github()),
+            always_confirms=is_whole or bool(explained),
+            before_fixes=before_fixes,
         )
 
 

@@ -44,6 +44,8 @@ class DrillResult:
     """Fixes that help but may do harm, so the user has to decide."""
     are_fixes_tried_alone: bool = False
     """Whether no drill of the whole cluster has confirmed the fixes."""
+    untried: Collection[str] = ()
+    """The workloads for which no fix was searched, because the screen has no room for it."""
     fixed_rows: Mapping[str, ServiceResult] = Factory(dict)
     """The simulated rows with all `fixes`, by name."""
     sources: Mapping[str, Source] = Factory(dict)

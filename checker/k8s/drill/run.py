@@ -112,14 +112,15 @@ class DrillPlan:
         has_scenes: bool = False,
         has_fixes: bool = True,
         is_brief: bool = False,
+        always_confirms: bool = True,
         before_fixes: Callable[[DrillResult], AbstractSet[str] | None] | None = None,
     ) -> DrillResult:
         """Drill, by default on all cores. Raises KeyboardInterrupt if that comes before any answer.
 
         has_scenes: add pictures.
         has_fixes: search for fixes.
-        is_brief: leave out the remedies that the first screen does not show. In a large cluster, try each fix only
-            on its application.
+        is_brief: leave out the remedies that the first screen does not show.
+        always_confirms: False to try each fix only on its application if the cluster is large.
         before_fixes: a callback that gets the answers before this search begins. It may return the only workloads
             that need fixes.
         """
@@ -151,14 +152,17 @@ class DrillPlan:
         if not has_fixes:
             return answered(unfixed)
         wanted = before_fixes(answered(unfixed)) if before_fixes else None
-        wanted = {*map(full_name, self.facts.workloads)} if wanted is None else wanted
+        workloads = {*map(full_name, self.facts.workloads)}
+        wanted = workloads if wanted is None else wanted
         drill = attrs.evolve(drill, events=shown)
         tried = with_memory_requests(
             self.cluster, tried_fixes(player, unfixed.by_name, drill, wanted), found.evictions, drill
         )
-        is_alone = is_brief and self.cluster.pods > MAX_PODS_FOR_SCREEN
+        is_alone = not always_confirms and self.cluster.pods > MAX_PODS_FOR_SCREEN
         kept = unconfirmed(self.cluster, tried) if is_alone else confirmed(self.cluster, tried, drill)
-        fixed = attrs.evolve(self._with_fixes(unfixed, kept), are_fixes_tried_alone=is_alone)
+        fixed = attrs.evolve(
+            self._with_fixes(unfixed, kept), are_fixes_tried_alone=is_alone, untried=workloads - wanted
+        )
         cures = cures_of(harms, fixed.proposals, JointTrials(player, unfixed.by_name, drill.seed), runner)
         return answered(attrs.evolve(fixed, cures=cures))
 

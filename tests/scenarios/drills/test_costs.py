@@ -2,7 +2,11 @@
 
 from __future__ import annotations
 
+import json
+from pathlib import Path
+
 import pytest
+from support.harness.commands import run_on
 from support.kubernetes.builder import ZONE, app, as_text, node, prefers, requests
 from support.kubernetes.clusters import manifests, stateful_set, topology
 from support.kubernetes.drills import drill_cells
@@ -10,6 +14,7 @@ from support.kubernetes.drills import drill_cells
 from clusterproof.checker.cli import main
 from clusterproof.checker.k8s.drill import run
 from clusterproof.checker.k8s.drill.fixes import trials
+from clusterproof.checker.k8s.drill.report import screen
 from clusterproof.checker.k8s.drill.simulate.loops import Loop
 from clusterproof.checker.k8s.simulator.simulated_cluster import SimulatedCluster
 from clusterproof.models.kubernetes.check_scope import Scope
@@ -68,11 +73,9 @@ def test_a_loop_of_evictions_ends_at_its_first_repetition(monkeypatch):
 
 @pytest.mark.parametrize(
     ("limit", "words", "is_confirmed"),
-    [(0, [], False), (100, [], True), (0, ["--explain=web"], True), (0, ["--json=out.json"], True)],
+    [(0, [], False), (100, [], True), (0, ["--explain=web"], True), (0, ["--json=out.json"], False), (0, ["-v"], True)],
 )
-def test_only_the_screen_of_a_large_cluster_leaves_fixes_unconfirmed(
-    limit, words, is_confirmed, tmp_path, monkeypatch, capsys
-):
+def test_a_large_cluster_confirms_fixes_only_for_details(limit, words, is_confirmed, tmp_path, monkeypatch, capsys):
     """It shows the fix all the same, and says what was not tried."""
     drills, confirmed = [], run.confirmed
     monkeypatch.setattr(run, "confirmed", lambda *given: drills.append(1) or confirmed(*given))
@@ -87,6 +90,30 @@ def test_only_the_screen_of_a_large_cluster_leaves_fixes_unconfirmed(
     said = " ".join(capsys.readouterr().out.split())
     assert "with fix" in said
     assert (bool(drills), "not tried The fix may harm" not in said) == (is_confirmed, is_confirmed)
+    if "--json=out.json" in words:
+        data = json.loads((tmp_path / "out.json").read_text())
+        assert data["fixes_tried_alone"]
+        assert "not tried beside the other applications" in data["findings"][0]["change"]
+
+
+@pytest.mark.usefixtures("in_empty_folder")
+@pytest.mark.parametrize(("words", "fixed"), [([], 1), (["-v"], 2)])
+def test_a_file_has_the_fixes_of_the_screen(words, fixed, monkeypatch):
+    """The JSON and the page say for which workloads no fix was searched."""
+    monkeypatch.setenv("GITHUB_ACTIONS", "true")
+    monkeypatch.delenv("GITHUB_STEP_SUMMARY", raising=False)
+    monkeypatch.delenv("GITHUB_OUTPUT", raising=False)
+    monkeypatch.setattr(screen, "MAX_BLOCKS", 1)
+    unprobed = app("a", container={"readinessProbe": None, "ports": [{"containerPort": 80}]}, replicas=2)
+    options = ["drill", "--event=rollout", "--placements=0", "--html=page.html", *words]
+
+    data = run_on(options, unprobed, app("b", replicas=2, strategy={"type": "Recreate"})).data
+
+    tried = {each["workload"] for each in (*data["changes"], *data["questions"])}
+    assert len(tried) == fixed
+    assert tried | {*data["untried_workloads"]} == {"Deployment/a", "Deployment/b"}
+    assert tried.isdisjoint(data["untried_workloads"])
+    assert ("No fix was searched" in Path("page.html").read_text()) == (not words)
 
 
 @pytest.mark.parametrize(("cpu", "fits"), [("500m", False), ("64", True)])
@@ -99,10 +126,10 @@ def test_an_unconfirmed_spread_has_a_condition_if_capacity_is_short(cpu, fits, t
     (tmp_path / "nodes.yaml").write_text(as_text(*nodes))
     (tmp_path / "web.yaml").write_text(app(container=requests(cpu="1"), replicas=3, pod=prefers()))
 
-    def screen(limit):
+    def said(limit):
         monkeypatch.setattr(run, "MAX_PODS_FOR_SCREEN", limit)
         main(["drill", "-f", "web.yaml", "--nodes=nodes.yaml", "--event=zone-lost", "--cores=1", "--placements=0"])
         return " ".join(capsys.readouterr().out.split())
 
-    assert ("DoNotSchedule" in screen(100)) == fits
-    assert ("caution Capacity is short" not in screen(0)) == fits
+    assert ("DoNotSchedule" in said(100)) == fits
+    assert ("caution Capacity is short" not in said(0)) == fits

@@ -16,6 +16,7 @@ from attrs import field, frozen
 from support.harness.commands import Ran, run_command
 from support.kubernetes.builder import Object, as_text
 
+from clusterproof.checker.k8s.drill.report.screen import Screen
 from clusterproof.checker.k8s.drill.run import DrillPlan
 
 
@@ -79,13 +80,13 @@ def drill(
     file: str = "all.yaml",
     files: Mapping[str, str] = {},
 ) -> Drill:
-    """Drill objects in an empty folder, on one core and in the worst placements.
+    """Drill objects in an empty folder, on one core and in the worst placements. All fixes are searched, as with -v.
 
     events: their names, with spaces between them; empty for the default.
     files: further files, which the options name.
     """
     words = [*(f"--event={each}" for each in events.split()), *["--nodes=nodes"] * bool(nodes), *shlex.split(options)]
-    with TemporaryDirectory() as folder, chdir(folder):
+    with TemporaryDirectory() as folder, chdir(folder), with_all_fixes():
         Path(file).parent.mkdir(parents=True, exist_ok=True)
         for name, text in {file: as_text(*objects), "nodes": as_text(*nodes), **files}.items():
             Path(name).write_text(text)
@@ -98,6 +99,11 @@ def drill_cells(events: str, *objects: Object | str, **more: Any) -> Drill:
     """The same without the search for fixes, which takes most of the time."""
     with without_fixes():
         return drill(events, *objects, **more)
+
+
+def with_all_fixes() -> AbstractContextManager[object]:
+    """Return a context in which drills also search for the fixes that their screen has no room for."""
+    return patch.object(Screen, "needs_fixes", lambda _: None)
 
 
 def without_fixes() -> AbstractContextManager[object]:

@@ -92,6 +92,8 @@ class _Answers:
             fix = cure.fixes[0]
             place, _ = self._result.places(fix.workload, fix)
             change = " ".join(map(_advice, cure.fixes))
+            if self._result.are_fixes_tried_alone:
+                change += " It was not tried beside the other applications; add -v."
             if harm and harm.inherited_from:
                 change = f"{bare_name(fix.workload)}: {change}"
         elif cause and cause.source:

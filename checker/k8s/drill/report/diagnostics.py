@@ -214,6 +214,8 @@ class Describer:
             yield "help", f"It does not recover until you {remedy_text(remedy)}{assuming(remedy)}."
         elif finding.defect:
             yield from (("help", each) for each in diagnosis_of(finding.defect).change[:2])
+        elif cause.workload in self._result.untried:
+            yield "not tried", "No fix was searched for this workload. Add -v to search for one."
         elif cause.code == "no-standby" and single:
             reason = single.reason
             if single.is_guess:

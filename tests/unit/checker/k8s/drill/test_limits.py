@@ -146,7 +146,7 @@ def test_a_fix_needs_an_answer_for_every_event(report, monkeypatch, limited) -> 
 def test_a_fix_without_an_answer_in_the_whole_cluster(report, monkeypatch) -> None:
     """Fixes that help alone become questions if the cluster with all of them has no answer."""
     limit_runs(monkeypatch, lambda world, _: world.cluster.pods == 4)
-    found = report(as_text(ONE_POD, app("api", NGINX | NO_PROBE)), "--event", "container-crash", "--twice=all")
+    found = report(as_text(ONE_POD, app("api", NGINX | NO_PROBE)), "--event", "container-crash", "--twice=all", "-v")
 
     assert found["changes"] == []
     assert {each["question"].partition("together, ")[2] for each in found["questions"]} == {
