@@ -10,8 +10,8 @@ import pytest
 from support.kubernetes.builder import apart, as_text, node, ports, requests, spread, workload
 from support.kubernetes.tight_clusters import beside, pods_of
 
+from clusterproof.checker.k8s.cluster.packing.packing import Packing, emptiest, size_of
 from clusterproof.checker.k8s.recovery.planning import events_subject
-from clusterproof.checker.k8s.recovery.room.packing import Packing, emptiest, size_of
 from clusterproof.checker.request.request import Request
 from clusterproof.checker.request.subject import Preparation
 from clusterproof.models.kubernetes.api.topology import HOSTNAME, ZONE

@@ -14,9 +14,10 @@ from support.kubernetes.tight_clusters import Asked, in_pool, running, sized, wo
 
 from clusterproof.checker.k8s.cluster import dumped_pods
 from clusterproof.checker.k8s.cluster.nodes import own_nodes
+from clusterproof.checker.k8s.cluster.packing import pods
+from clusterproof.checker.k8s.cluster.packing.load import Load
 from clusterproof.checker.k8s.recovery import planning
-from clusterproof.checker.k8s.recovery.room import bound, counting, pods, settling
-from clusterproof.checker.k8s.recovery.room.load import Load
+from clusterproof.checker.k8s.recovery.room import bound, counting, settling
 from clusterproof.checker.k8s.recovery.room.shared_drains import SharedDrains
 from clusterproof.checker.k8s.recovery.room.way_back import Premise, WayBack
 

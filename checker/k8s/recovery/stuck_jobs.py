@@ -10,11 +10,11 @@ from collections.abc import Collection
 
 from clusterproof.checker.k8s.cluster.whole import WholeCluster
 from clusterproof.checker.k8s.recovery.plan import WorkloadGroup
-from clusterproof.checker.k8s.recovery.questions import JOB_KINDS, asks_for_convergence
+from clusterproof.checker.k8s.recovery.questions import asks_for_convergence
 from clusterproof.checker.request.request import CRASH, Request
 from clusterproof.limits import Effect
 from clusterproof.models.kubernetes.api.pods import PodSpec
-from clusterproof.models.kubernetes.api.refs import Ref
+from clusterproof.models.kubernetes.api.refs import JOB_KINDS, Ref
 from clusterproof.models.kubernetes.decisions.scheduler import may_run_on
 from clusterproof.models.kubernetes.decisions.scheduling.node_resources_fit import capacity_of, fits_request
 from clusterproof.models.kubernetes.explain.limits import ObjectLimit

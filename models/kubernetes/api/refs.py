@@ -10,6 +10,7 @@ from typing import Any
 
 from clusterproof.data_classes import frozen
 
+JOB_KINDS = ("Job", "CronJob")
 ADDRESS = "address"
 """The kind of a host with a path, under which clients reach a Service."""
 PART = "part"

@@ -8,10 +8,10 @@ from collections.abc import Collection
 import attrs
 
 from clusterproof.checker.k8s.cluster.nodes.assumed_labels import pod_counts
-from clusterproof.checker.k8s.cluster.nodes.capacity import shortage
+from clusterproof.checker.k8s.cluster.packing.shortage import shortage
 from clusterproof.models.kubernetes import api
 from clusterproof.models.kubernetes.decisions.scheduling.node_resources_fit import (
-    STANDARD_RESOURCES,
+    UNLIMITED_UNLESS_STATED,
     capacity_of,
     pod_requests,
 )
@@ -19,7 +19,6 @@ from clusterproof.models.kubernetes.setup.constants.autoscalers import build_aut
 from clusterproof.models.kubernetes.setup.workloads import Workload, full_name, with_each_workload
 
 RESOURCES = ("cpu", "memory")
-UNLIMITED_UNLESS_STATED = (*STANDARD_RESOURCES, "pods")
 MANY_DEVICES = 10**15
 MAX_POD_REQUESTS = {"cpu": 64_000, "memory": 2**40}
 """Few machines can run a pod of more than 64 cores or 1 TiB. It is probably a mistake, such as 100 for 100m."""

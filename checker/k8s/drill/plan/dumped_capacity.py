@@ -1,20 +1,17 @@
 """The shortage of a running cluster, by the count that `prove` uses. That count starts where the pods run."""
 
 from collections import Counter
-from collections.abc import Iterable
 
-from clusterproof.checker.k8s.cluster.nodes.capacity import Shortage
+from clusterproof.checker.k8s.cluster.packing.packing import Packing
+from clusterproof.checker.k8s.cluster.packing.shortage import Shortage, lack_on
 from clusterproof.checker.k8s.cluster.whole import WholeCluster
 from clusterproof.checker.k8s.recovery.capacity.losses import CountedLoss, counted_events
 from clusterproof.checker.k8s.recovery.questions import LOSS, Question, with_questions
 from clusterproof.checker.k8s.recovery.room.counting import growth_of, load_of
-from clusterproof.checker.k8s.recovery.room.packing import Packing
-from clusterproof.checker.k8s.recovery.room.pods import Pods
 from clusterproof.checker.request.inputs import Inputs
 from clusterproof.checker.request.request import Request
 from clusterproof.checker.request.subject import Preparation
 from clusterproof.checker.results.cell import WORKER_LOST
-from clusterproof.models.kubernetes.decisions.scheduling.node_resources_fit import fits_request, lack_of
 
 
 def dumped_shortage(dump: Inputs, request: Request) -> Shortage | None:
@@ -30,7 +27,7 @@ def dumped_shortage(dump: Inputs, request: Request) -> Shortage | None:
 
 
 def _with_all_workers(start: Packing) -> Shortage | None:
-    short = [(each, why) for each in start.left if (why := _lack(start, each, each.nodes))]
+    short = [(each, why) for each in start.left if (why := lack_on(start, each, each.nodes))]
     return Shortage(lost="", pods=Counter(each.name for each, _ in short), why=short[0][1]) if short else None
 
 
@@ -38,12 +35,6 @@ def _after(counted: CountedLoss) -> Shortage | None:
     if not counted.bad_orders:
         return None
     order, loss = max(counted.bad_orders, key=lambda each: len(each.without_room)), counted.loss
-    lacks = (_lack(order.after, each.pods, each.nodes) for each in order.without_room)
+    lacks = (lack_on(order.after, each.pods, each.nodes) for each in order.without_room)
     why = next(filter(None, lacks), "Insufficient resources")  # a later preemption may have left a gap
     return Shortage(lost=loss.name, pods=Counter(loss.without_room), why=why, is_certain=loss.is_proved_by_sum)
-
-
-def _lack(packing: Packing, pods: Pods, nodes: Iterable[str]) -> str:
-    """What the first full node lacks for a pod, in the scheduler's words; empty if none of the nodes is full."""
-    short = next(filter(None, (fits_request(pods.pod.spec, packing.free[n], ()) for n in nodes)), None)
-    return lack_of(short) if short else ""

@@ -3,8 +3,8 @@
 from collections.abc import Iterator, Sequence
 from math import ceil
 
-from clusterproof.checker.k8s.cluster.nodes.capacity import shortage
 from clusterproof.checker.k8s.cluster.nodes.workers import workers_of, zones_of
+from clusterproof.checker.k8s.cluster.packing.shortage import shortage
 from clusterproof.checker.k8s.drill.plan.dumped_capacity import dumped_shortage
 from clusterproof.checker.k8s.drill.rules.facts import Facts
 from clusterproof.checker.k8s.drill.rules.pods_left import max_left

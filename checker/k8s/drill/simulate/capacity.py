@@ -3,7 +3,6 @@
 from collections import Counter
 from collections.abc import Iterator, Mapping, Sequence
 
-from clusterproof.checker.k8s.cluster.nodes.assumed_capacity import UNLIMITED_UNLESS_STATED
 from clusterproof.models.kubernetes import api
 from clusterproof.models.kubernetes.api.topology import ZONE
 from clusterproof.models.kubernetes.decisions.scheduler import (
@@ -12,6 +11,7 @@ from clusterproof.models.kubernetes.decisions.scheduler import (
     passes_node_filters,
 )
 from clusterproof.models.kubernetes.decisions.scheduling.node_resources_fit import (
+    UNLIMITED_UNLESS_STATED,
     capacity_of,
     pod_requests,
 )

@@ -5,9 +5,9 @@ from __future__ import annotations
 from collections import Counter
 from collections.abc import Sequence
 
+from clusterproof.checker.k8s.cluster.packing.load import take
 from clusterproof.checker.k8s.recovery.capacity.moving import Order, Removal
 from clusterproof.checker.k8s.recovery.room.growth import Growth, Offer
-from clusterproof.checker.k8s.recovery.room.load import take
 from clusterproof.models.kubernetes.decisions.scheduling.filling import fits
 from clusterproof.wording import series
 

@@ -9,6 +9,9 @@ from itertools import islice
 
 from clusterproof.checker.k8s.cluster.dumped_pods import unhealthy_nodes
 from clusterproof.checker.k8s.cluster.facts.quorums import ready_without_a_zone
+from clusterproof.checker.k8s.cluster.packing.load import Load
+from clusterproof.checker.k8s.cluster.packing.packing import best_deployment, closing, emptiest, size_of
+from clusterproof.checker.k8s.cluster.packing.pods import Pods
 from clusterproof.checker.k8s.cluster.whole import WholeCluster
 from clusterproof.checker.k8s.events.catalogue import CHECKED_EVENTS
 from clusterproof.checker.k8s.recovery.capacity.added_nodes import added_by, lost_autoscalers
@@ -17,9 +20,6 @@ from clusterproof.checker.k8s.recovery.capacity.sums import is_short_in_every_or
 from clusterproof.checker.k8s.recovery.questions import Question
 from clusterproof.checker.k8s.recovery.room.bound import has_room_beside
 from clusterproof.checker.k8s.recovery.room.growth import Growth
-from clusterproof.checker.k8s.recovery.room.load import Load
-from clusterproof.checker.k8s.recovery.room.packing import best_deployment, closing, emptiest, size_of
-from clusterproof.checker.k8s.recovery.room.pods import Pods
 from clusterproof.checker.results.capacity import Capacity, Fit, Loss
 from clusterproof.checker.results.cell import ZONE_LOST
 from clusterproof.data_classes import frozen

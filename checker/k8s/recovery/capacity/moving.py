@@ -7,9 +7,9 @@ from functools import cached_property, partial
 
 import attrs
 
+from clusterproof.checker.k8s.cluster.packing.packing import Packing, Preference
+from clusterproof.checker.k8s.cluster.packing.pods import Pods
 from clusterproof.checker.k8s.recovery.room.bound import is_near
-from clusterproof.checker.k8s.recovery.room.packing import Packing, Preference
-from clusterproof.checker.k8s.recovery.room.pods import Pods
 from clusterproof.data_classes import frozen
 from clusterproof.groups import grouped
 from clusterproof.models.kubernetes import api

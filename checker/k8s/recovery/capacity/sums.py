@@ -5,10 +5,10 @@ from __future__ import annotations
 from collections import Counter
 from collections.abc import Collection, Sequence
 
+from clusterproof.checker.k8s.cluster.packing.load import Free, take
+from clusterproof.checker.k8s.cluster.packing.pods import Pods
 from clusterproof.checker.k8s.cluster.present.successors import shared
 from clusterproof.checker.k8s.recovery.capacity.moving import MovingPod, Removal
-from clusterproof.checker.k8s.recovery.room.load import Free, take
-from clusterproof.checker.k8s.recovery.room.pods import Pods
 from clusterproof.models.kubernetes.decisions.scheduling.filling import fits
 from clusterproof.models.kubernetes.decisions.scheduling.node_resources_fit import SCORED_RESOURCES
 

@@ -11,9 +11,9 @@ from collections.abc import Collection, Iterator, Sequence
 from enum import Enum, auto
 from typing import NamedTuple
 
+from clusterproof.checker.k8s.cluster.packing.load import Free, Load, take
+from clusterproof.checker.k8s.cluster.packing.pods import Pods, reach_of
 from clusterproof.checker.k8s.recovery.questions import DRAIN
-from clusterproof.checker.k8s.recovery.room.load import Free, Load, take
-from clusterproof.checker.k8s.recovery.room.pods import Pods, reach_of
 from clusterproof.models.kubernetes.check_scope import EFFECTS
 from clusterproof.models.kubernetes.components.effects import Absence, Effects, Reach
 from clusterproof.models.kubernetes.decisions.scheduling.filling import may_fill

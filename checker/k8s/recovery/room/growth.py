@@ -7,10 +7,10 @@ from collections.abc import Collection, Iterator, Mapping, Sequence
 from functools import cached_property
 from typing import NamedTuple
 
+from clusterproof.checker.k8s.cluster.packing.load import Load, take
+from clusterproof.checker.k8s.cluster.packing.packing import best_deployment
+from clusterproof.checker.k8s.cluster.packing.pods import Pods
 from clusterproof.checker.k8s.recovery.room.bound import Situation, Start, doubtful_situations
-from clusterproof.checker.k8s.recovery.room.load import Load, take
-from clusterproof.checker.k8s.recovery.room.packing import best_deployment
-from clusterproof.checker.k8s.recovery.room.pods import Pods
 from clusterproof.data_classes import frozen
 from clusterproof.models.kubernetes.api import NodeSpec
 from clusterproof.models.kubernetes.api.storage import PersistentVolume

@@ -11,13 +11,13 @@ from contextlib import suppress
 import attrs
 
 from clusterproof.checker.interrupts import immediate_interrupts
+from clusterproof.checker.k8s.cluster.packing.pods import Pods
 from clusterproof.checker.k8s.recovery.alone import action_of, moves_for, one_placement, simulation_of
 from clusterproof.checker.k8s.recovery.plan import EventPlan, WorkloadGroup
 from clusterproof.checker.k8s.recovery.questions import Question
 from clusterproof.checker.k8s.recovery.room.bound import NO_EVENT
 from clusterproof.checker.k8s.recovery.room.counting import growth_of
 from clusterproof.checker.k8s.recovery.room.growth import Growth, Offer
-from clusterproof.checker.k8s.recovery.room.pods import Pods
 from clusterproof.checker.k8s.recovery.room.records import needs_new_nodes
 from clusterproof.checker.k8s.simulator.scenarios import Move, Scenario, ScenarioPlayer
 from clusterproof.checker.request.errors import UsageError

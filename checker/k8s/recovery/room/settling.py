@@ -9,6 +9,9 @@ from typing import NamedTuple
 
 import attrs
 
+from clusterproof.checker.k8s.cluster.packing.load import Load
+from clusterproof.checker.k8s.cluster.packing.packing import best_deployment
+from clusterproof.checker.k8s.cluster.packing.pods import Pods
 from clusterproof.checker.k8s.recovery.questions import Question
 from clusterproof.checker.k8s.recovery.room.bound import (
     NO_EVENT,
@@ -18,9 +21,6 @@ from clusterproof.checker.k8s.recovery.room.bound import (
     is_replaced,
 )
 from clusterproof.checker.k8s.recovery.room.growth import Growth
-from clusterproof.checker.k8s.recovery.room.load import Load
-from clusterproof.checker.k8s.recovery.room.packing import best_deployment
-from clusterproof.checker.k8s.recovery.room.pods import Pods
 from clusterproof.checker.k8s.recovery.room.way_back import WayBack
 from clusterproof.data_classes import frozen
 from clusterproof.groups import reachable

@@ -5,10 +5,10 @@ from __future__ import annotations
 from collections.abc import Collection, Iterable
 from functools import cached_property
 
+from clusterproof.checker.k8s.cluster.packing.load import Load
 from clusterproof.checker.k8s.recovery.plan import EventPlan, WorkloadGroup
 from clusterproof.checker.k8s.recovery.questions import Question
 from clusterproof.checker.k8s.recovery.room.bound import may_need_its_node
-from clusterproof.checker.k8s.recovery.room.load import Load
 from clusterproof.data_classes import frozen
 from clusterproof.models.kubernetes.one_way_needs import guards_deletions
 from clusterproof.properties.nodes import drain_is_not_blocked

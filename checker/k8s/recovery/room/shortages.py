@@ -8,10 +8,8 @@ from functools import cached_property, partial
 
 import attrs
 
-from clusterproof.checker.k8s.cluster.placement import Placement
-from clusterproof.checker.k8s.recovery.room.bound import is_replaced
-from clusterproof.checker.k8s.recovery.room.load import Load
-from clusterproof.checker.k8s.recovery.room.packing import (
+from clusterproof.checker.k8s.cluster.packing.load import Load
+from clusterproof.checker.k8s.cluster.packing.packing import (
     Packing,
     as_written,
     best_deployment,
@@ -19,7 +17,9 @@ from clusterproof.checker.k8s.recovery.room.packing import (
     closing,
     size_of,
 )
-from clusterproof.checker.k8s.recovery.room.pods import Pods
+from clusterproof.checker.k8s.cluster.packing.pods import Pods
+from clusterproof.checker.k8s.cluster.placement import Placement
+from clusterproof.checker.k8s.recovery.room.bound import is_replaced
 from clusterproof.data_classes import define, frozen
 from clusterproof.groups import grouped
 from clusterproof.models.kubernetes.components.effects import Effects

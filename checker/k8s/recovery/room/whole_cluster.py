@@ -6,12 +6,12 @@ from collections.abc import Sequence
 
 import attrs
 
+from clusterproof.checker.k8s.cluster.packing.load import Load
+from clusterproof.checker.k8s.cluster.packing.packing import Packing
 from clusterproof.checker.k8s.recovery.plan import EventPlan
 from clusterproof.checker.k8s.recovery.planning import planned_group, with_its_guards
 from clusterproof.checker.k8s.recovery.questions import Question
 from clusterproof.checker.k8s.recovery.room.counting import with_room
-from clusterproof.checker.k8s.recovery.room.load import Load
-from clusterproof.checker.k8s.recovery.room.packing import Packing
 from clusterproof.checker.k8s.recovery.room.records import advice_for
 from clusterproof.checker.k8s.recovery.room.settling import Room
 from clusterproof.checker.request.request import AUTOSCALED, DUMP, PLACEMENT, SHARED

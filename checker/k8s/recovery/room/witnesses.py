@@ -11,13 +11,13 @@ from itertools import islice
 
 import attrs
 
+from clusterproof.checker.k8s.cluster.packing.pods import Pods
 from clusterproof.checker.k8s.recovery.alone import action_of, one_placement, simulation_of
 from clusterproof.checker.k8s.recovery.capacity.losses import CountedLoss
 from clusterproof.checker.k8s.recovery.capacity.moving import Order
 from clusterproof.checker.k8s.recovery.cells import owners_in, workloads_behind
 from clusterproof.checker.k8s.recovery.plan import EventPlan, WorkloadGroup
 from clusterproof.checker.k8s.recovery.questions import Question
-from clusterproof.checker.k8s.recovery.room.pods import Pods
 from clusterproof.checker.k8s.recovery.room.settling import Room
 from clusterproof.checker.k8s.recovery.room.shortages import Suspect, Suspects, suspect_of
 from clusterproof.checker.k8s.recovery.variants import Failure, failures_among

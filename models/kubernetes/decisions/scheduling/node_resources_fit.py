@@ -17,6 +17,7 @@ from clusterproof.models.kubernetes.decisions.scheduling.snapshot import MAX_NOD
 TOO_MANY_PODS = "Too many pods"
 
 STANDARD_RESOURCES = ("cpu", "memory", "ephemeral-storage")
+UNLIMITED_UNLESS_STATED = (*STANDARD_RESOURCES, "pods")
 
 SCORED_RESOURCES = ("cpu", "memory")
 """The resources that scores look at, each with weight 1. Source: apis/config/v1/defaults.go, defaultResourceSpec"""

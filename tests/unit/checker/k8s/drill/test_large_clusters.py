@@ -11,7 +11,7 @@ from support.kubernetes.builder import apart, app, disk, read, requests, service
 from support.kubernetes.drills import drill_cells
 
 from clusterproof.checker.k8s.cluster.facts.applications import Application, applications
-from clusterproof.checker.k8s.cluster.nodes.capacity import shortage
+from clusterproof.checker.k8s.cluster.packing.shortage import shortage
 from clusterproof.checker.k8s.drill.plan.shrinking import fewer_nodes
 from clusterproof.checker.k8s.drill.simulate.building import drilled_cluster
 from clusterproof.checker.k8s.drill.simulate.cluster import DrilledCluster

@@ -5,7 +5,7 @@ from __future__ import annotations
 import pytest
 from support.kubernetes.builder import limit_range, read, workload
 
-from clusterproof.checker.k8s.cluster.nodes.capacity import shortage
+from clusterproof.checker.k8s.cluster.packing.shortage import shortage
 from clusterproof.models.kubernetes import api
 
 GIBIBYTE = 2**30

@@ -8,15 +8,14 @@ from functools import cached_property
 
 import attrs
 
-from clusterproof.checker.k8s.cluster.nodes.assumed_capacity import UNLIMITED_UNLESS_STATED
-from clusterproof.checker.k8s.recovery.room.pods import Pods, Size
+from clusterproof.checker.k8s.cluster.packing.pods import Pods, Size
 from clusterproof.data_classes import frozen
 from clusterproof.groups import grouped
 from clusterproof.models.kubernetes.api.refs import Ref
 from clusterproof.models.kubernetes.components.effects import Effects
 from clusterproof.models.kubernetes.decisions.preemption import NEVER
 from clusterproof.models.kubernetes.decisions.scheduling.filling import Amounts
-from clusterproof.models.kubernetes.decisions.scheduling.node_resources_fit import capacity_of
+from clusterproof.models.kubernetes.decisions.scheduling.node_resources_fit import UNLIMITED_UNLESS_STATED, capacity_of
 from clusterproof.models.kubernetes.decisions.scheduling.requests import sum_requests
 from clusterproof.models.kubernetes.decisions.scheduling.snapshot import NodeInfo
 from clusterproof.models.kubernetes.state.scope import ClusterScope

@@ -10,9 +10,9 @@ from typing import Any
 
 import attrs
 
+from clusterproof.checker.k8s.cluster.packing.load import Free, Load, take
+from clusterproof.checker.k8s.cluster.packing.pods import Pods
 from clusterproof.checker.k8s.cluster.placement import Placement
-from clusterproof.checker.k8s.recovery.room.load import Free, Load, take
-from clusterproof.checker.k8s.recovery.room.pods import Pods
 from clusterproof.data_classes import define
 from clusterproof.groups import grouped
 from clusterproof.models.kubernetes.components.scheduler import UNREACHABLE_NO_SCHEDULE
@@ -20,7 +20,7 @@ from clusterproof.models.kubernetes.decisions.scheduling.filling import Amounts,
 from clusterproof.models.kubernetes.decisions.scheduling.inter_pod_affinity import inter_pod_affinity
 from clusterproof.models.kubernetes.decisions.scheduling.node_ports import node_ports
 from clusterproof.models.kubernetes.decisions.scheduling.node_resources_fit import SCORED_RESOURCES
-from clusterproof.models.kubernetes.decisions.scheduling.pod_topology_spread import spread_filter
+from clusterproof.models.kubernetes.decisions.scheduling.pod_topology_spread import hard_constraints, spread_filter
 from clusterproof.models.kubernetes.decisions.scheduling.snapshot import NodeInfo
 from clusterproof.models.kubernetes.state.names import NodeId
 
@@ -80,12 +80,16 @@ class Packing:
         while order:
             waiting = []
             for pods in order:
-                nodes = sorted(self.with_room_for(pods, away), key=partial(prefer, self, pods))
-                if node := next(self.allowed(pods, nodes), ""):
+                if node := self.node_for(pods, prefer, away):
                     self._bind(pods, node)
                 else:
                     waiting.append(pods)
             order = waiting if len(waiting) < len(order) else ()
+
+    def node_for(self, pods: Pods, prefer: Preference, away: str = "") -> str:
+        """The best node that can take one more pod; empty if there is none."""
+        nodes = sorted(self.with_room_for(pods, away), key=partial(prefer, self, pods))
+        return next(self.allowed(pods, nodes), "")
 
     def _bind(self, pods: Pods, node: str) -> None:
         self.left.remove(pods)
@@ -114,7 +118,7 @@ class Packing:
 
     def allowed(self, pods: Pods, nodes: Iterable[str]) -> Iterator[str]:
         """Those of some nodes on which the rules about other pods allow one more pod."""
-        if not pods.related and not pods.pod.spec.required_pod_affinity:
+        if not (pods.related or pods.pod.spec.required_pod_affinity or hard_constraints(pods.pod.spec)):
             return iter(nodes)
         used = {n: self.info(n, pods.related) for n in self._nodes_with(pods.related)}
         infos, with_pods = {**self.load.bare_nodes, **used}, [*used.values()]

@@ -12,13 +12,12 @@ import attrs
 from clusterproof.checker.k8s.cluster.autoscaled import Sizes
 from clusterproof.checker.k8s.cluster.dumped_pods import DumpedPods
 from clusterproof.checker.k8s.cluster.nodes.node_choices import NodeChoices
-from clusterproof.checker.k8s.recovery.questions import JOB_KINDS
 from clusterproof.data_classes import frozen
 from clusterproof.deadlines import stop_if_overdue
 from clusterproof.groups import grouped
 from clusterproof.models.kubernetes import api
 from clusterproof.models.kubernetes.api.jobs import CronJob, Job
-from clusterproof.models.kubernetes.api.refs import Ref
+from clusterproof.models.kubernetes.api.refs import JOB_KINDS, Ref
 from clusterproof.models.kubernetes.api.topology import HOSTNAME, ZONE
 from clusterproof.models.kubernetes.decisions import percent, scheduler
 from clusterproof.models.kubernetes.decisions.related_pods import constraining
@@ -69,29 +68,29 @@ class Pods:
     """The most at rest. For a DaemonSet, this is the number on each node."""
     nodes: frozenset[str]
     """The open nodes that its rules about nodes allow, and that may be large enough for it."""
-    parts: tuple[tuple[str, ...], ...]
+    parts: tuple[tuple[str, ...], ...] = ()
     """These and the smaller ones, in sets. The other filters refuse a whole set, or a single node that has a rival."""
     related: tuple[str, ...]
     """The workloads whose pods these filters read."""
-    rivals: tuple[str, ...]
+    rivals: tuple[str, ...] = ()
     """Those of them whose pods can close a single node to it."""
-    volumes: tuple[VolumeScope, ...]
-    update: Update
-    placed: tuple[tuple[str, Amounts], ...]
+    volumes: tuple[VolumeScope, ...] = ()
+    update: Update = Update()
+    placed: tuple[tuple[str, Amounts], ...] = ()
     """The node and the requests of each pod that a dump shows on a healthy node."""
-    pending: int
+    pending: int = 0
     """The number of its pods in the dump that have no node."""
-    stranded: int
+    stranded: int = 0
     """The number of those on unhealthy nodes. They may be replaced at any time, or never."""
-    ends: bool
+    ends: bool = False
     """Whether its pods run to completion."""
-    has_init_containers: bool
-    is_stand_in: bool
-    has_no_successor: bool
+    has_init_containers: bool = False
+    is_stand_in: bool = False
+    has_no_successor: bool = False
     """Whether it is a stand-in whose owner is not expected to replace a pod."""
-    is_certain: bool
+    is_certain: bool = False
     """Whether the places, the number and the next size of its pods are known."""
-    is_exact: bool
+    is_exact: bool = False
     """Whether their rules are known, too, so that a simulation may move them."""
     _on_nodes: dict[str, PlacedPod] = attrs.field(init=False, factory=dict)
 

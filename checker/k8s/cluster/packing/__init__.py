@@ -1,0 +1,1 @@
+"""The pods of a whole cluster by their sizes, and the one way to pack them onto its nodes."""
