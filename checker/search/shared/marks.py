@@ -5,7 +5,6 @@ from __future__ import annotations
 import ast
 import re
 from collections.abc import Callable, Iterable
-from functools import lru_cache
 from types import FunctionType
 from typing import Any
 
@@ -24,11 +23,6 @@ def marks_named_by(functions: Iterable[Callable[..., Any]]) -> list[str]:
         known.add(function)
         pending += map(globals_of(function).get, function.__code__.co_names)
         if any("cover" in (*c.co_names, *c.co_varnames, *c.co_freevars) for c in codes_in(function.__code__)):
-            marks.update(_marks_in(function))
+            source = ast.unparse(parsed(function) or ast.Pass())  # that is slow
+            marks.update(re.findall(r"""\bcover\(\s*["']([^"']+)["']\s*\)""", source))
     return sorted(marks)
-
-
-@lru_cache
-def _marks_in(function: FunctionType) -> list[str]:
-    """Reading the source is slow."""
-    return re.findall(r"""\bcover\(\s*["']([^"']+)["']\s*\)""", ast.unparse(parsed(function) or ast.Pass()))
