@@ -8,7 +8,6 @@ from __future__ import annotations
 from collections.abc import Callable, Iterator
 
 from clusterproof import Claims, StepInfo, Whenever, claim, leads_to, step
-from clusterproof.assumption_kinds import ShortForm, SpecificAssumption
 from clusterproof.equal_names import ignores_names
 from clusterproof.models.kubernetes.components import apiserver, etcd, kubelet, node_objects
 from clusterproof.models.kubernetes.components.container_runtime import runs
@@ -34,6 +33,7 @@ from clusterproof.models.kubernetes.state.names import (
 from clusterproof.models.kubernetes.state.pods import ENDED
 from clusterproof.models.kubernetes.state.scope import ClusterScope
 from clusterproof.models.kubernetes.state.static_pods import APISERVER, ETCD
+from clusterproof.notices import Notice, ShortForm
 
 NO_WRITE = "no-write-while-control-plane-down"
 
@@ -87,13 +87,13 @@ def _does_without_api_server(before: Cluster, after: Cluster, by: StepInfo, p: P
         yield claim("readiness" not in missed, "a ready pod stays ready without the API server", p)
 
 
-def excused_workloads(scope: ClusterScope) -> Iterator[SpecificAssumption]:
+def excused_workloads(scope: ClusterScope) -> Iterator[Notice]:
     """A line for each workload whose pods may stop with a control-plane node. A managed control plane is no node."""
     nodes = [node for n, node in scope.nodes.items() if n in scope.control_planes]
     for pool in pod_pools(scope):
         if any(may_run_on(each.spec, node) for each in pool.templates for node in nodes):
             short = ShortForm("{names} may stop with a control-plane node", (pool.name,))
-            yield SpecificAssumption(f"Pods of {pool.name} need not survive on a stopped control-plane node.", short)
+            yield Notice(f"Pods of {pool.name} need not survive on a stopped control-plane node.", short)
 
 
 def _is_to_stop(c: Cluster, p: PodId) -> bool:

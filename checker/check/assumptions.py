@@ -6,10 +6,10 @@ from collections.abc import Callable
 from functools import lru_cache
 from typing import Any
 
-from clusterproof.assumption_kinds import BudgetAssumption
 from clusterproof.checker.check.finer_clocks import has_own_slow_step
 from clusterproof.checker.search.shared.answers import has_clock
 from clusterproof.checker.search.shared.marks import marks_named_by
+from clusterproof.notices import Notice, Place, as_notices
 from clusterproof.runtime.built_in import is_built_in
 from clusterproof.runtime.compiled import Compiled
 from clusterproof.runtime.surroundings import purity_assumptions
@@ -24,7 +24,7 @@ TIMED_ASSUMPTIONS = (
 SLOW_STEPS = "steps that are not urgent happen only at moments when something is due"
 
 
-def assumptions_of(compiled: Compiled, *, has_ticked: bool = False) -> tuple[str, ...]:
+def assumptions_of(compiled: Compiled, *, has_ticked: bool = False) -> tuple[Notice, ...]:
     """The assumptions of every verdict: those of the system, its constraint, its timing and its budgets.
 
     has_ticked: whether the proofs were repeated for every second.
@@ -39,10 +39,10 @@ def assumptions_of(compiled: Compiled, *, has_ticked: bool = False) -> tuple[str
         lines += [SLOW_STEPS] if has_own_slow_step(compiled) and not ticks else []
     budgets = system.budgets.items()
     lines += (
-        BudgetAssumption(f"budget {dashed(action.name)}: {getattr(budget, 'value', budget)}")
+        Notice(f"budget {dashed(action.name)}: {getattr(budget, 'value', budget)}", place=Place.SCOPE)
         for action, budget in budgets
     )
-    return tuple(dict.fromkeys(lines))
+    return tuple(dict.fromkeys(as_notices(lines)))
 
 
 def impurities_of(system: System[Any]) -> tuple[str, ...]:

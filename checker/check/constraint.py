@@ -11,13 +11,13 @@ from typing import Any
 
 import attrs
 
-from clusterproof.assumption_kinds import SpecificAssumption
 from clusterproof.checker.results.evidence import Kind, Source
 from clusterproof.checker.results.verdict import Verdict
 from clusterproof.checker.search.shared.answers import EngineAnswer, EngineRun
 from clusterproof.checker.search.shared.monitor import LIVENESS
 from clusterproof.claims import Claims, Property, claim
 from clusterproof.errors import SpecError, UserCodeError
+from clusterproof.notices import Notice
 from clusterproof.runtime.compiled import Compiled
 from clusterproof.runtime.instances import PropertyInstance
 
@@ -63,13 +63,11 @@ def _unless_left(answer: EngineAnswer) -> EngineAnswer:
     return answer.with_evidence(Kind.DOUBT_ABOUT_STATES, Source.MODEL, ALL_LEAVE)
 
 
-def constraint_assumptions(compiled: Compiled, run: EngineRun) -> list[str]:
+def constraint_assumptions(compiled: Compiled, run: EngineRun) -> list[Notice]:
     """The assumption of a liveness proof if some executions leave the constraint: these were not checked."""
     proved = (a.instance.prop for a in run.answers if a.verdict is Verdict.PROVED)
     names = dict.fromkeys(prop.name for prop in proved if prop.kind in LIVENESS)
     if not run.beyond or not names:
         return []
     name = compiled.constraint[0].prop.name
-    return [
-        SpecificAssumption(f"executions stay within the constraint {name}: others might violate {', '.join(names)}")
-    ]
+    return [Notice(f"executions stay within the constraint {name}: others might violate {', '.join(names)}")]

@@ -8,13 +8,8 @@ from clusterproof.checker.results.result import Exploration, SearchCounts
 from clusterproof.checker.results.variety import most_varied
 from clusterproof.checker.search.shared.answers import EngineRun
 from clusterproof.checker.search.shared.options import Options
+from clusterproof.notices import Notice, Place
 from clusterproof.runtime.compiled import Compiled
-
-
-class SpeedWarning(str):
-    """A warning that says nothing against a verdict, so tests do not show it."""
-
-    __slots__ = ()
 
 
 def explorations_of(compiled: Compiled, run: EngineRun) -> list[Exploration]:
@@ -38,7 +33,7 @@ def without_actions(part: Compiled) -> list[str]:
     return ["no component has an action, so the state never changes; create each component once, above its actions"]
 
 
-def unused_symmetry(part: Compiled, run: EngineRun, options: Options) -> list[str]:
+def unused_symmetry(part: Compiled, run: EngineRun, options: Options) -> list[Notice]:
     """A warning if the system declares a symmetry and the options allow it, but the search did not use it."""
     used = {hint for one in (*run.earlier, run) for hint in one.merged}
     names = [getattr(hint, "__name__", str(hint)) for hint in part.system.symmetric if hint not in used]
@@ -52,4 +47,4 @@ def unused_symmetry(part: Compiled, run: EngineRun, options: Options) -> list[st
         why = "the properties need every state, or the time ran out before"
     else:
         why = "merging states would take longer here; --symmetry on does it anyway"
-    return [SpeedWarning(f"symmetric=[{', '.join(names)}] was not used: {why}")]
+    return [Notice(f"symmetric=[{', '.join(names)}] was not used: {why}", place=Place.SPEED)]

@@ -3,21 +3,21 @@
 from __future__ import annotations
 
 import re
-from collections.abc import Collection, Sequence
+from collections.abc import Collection, Iterator, Sequence
 from pathlib import Path
 
 from attrs import Factory
 
-from clusterproof.assumption_kinds import DetailLine
 from clusterproof.checker.repository.units import Rendered
 from clusterproof.checker.repository.workspace import Workspace
 from clusterproof.data_classes import define
 from clusterproof.models.kubernetes.api import Source
 from clusterproof.models.kubernetes.api.omissions import Omission, Reason
-from clusterproof.models.kubernetes.manifests.errors import ManifestError
+from clusterproof.models.kubernetes.manifests.errors import ManifestError, one_line
 from clusterproof.models.kubernetes.manifests.files import read_text
 from clusterproof.models.kubernetes.manifests.kinds import is_known_group
 from clusterproof.models.kubernetes.manifests.resources import Resource, leaves
+from clusterproof.notices import Notice
 from clusterproof.wording import listed
 
 TEMPLATE = re.compile(r"{{[^{]*?}}|{%")
@@ -60,11 +60,13 @@ class PlainFiles:
             self._at_top += self._skipped[before:] if files[0].parent == self.workspace.folder else ()
             del self._skipped[before:]
 
-    def warnings(self, used: Collection[str], *, is_empty: bool = True) -> list[str]:
+    def warnings(self, used: Collection[str], *, is_empty: bool = True) -> Iterator[str | Notice]:
         """A line for each reason to skip files, except used ones. is_empty: whether no unit was found."""
         others = [each for each in self._at_top * is_empty + self._skipped if each not in used]
-        reasons = ((self._templates, _RENDER_IT, str), (others, "not a manifest", DetailLine))
-        return [kind(f"skipped {listed(files)}: {why}.") for files, why, kind in reasons if files]
+        if self._templates:
+            yield f"skipped {listed(self._templates)}: {_RENDER_IT}."
+        if others:
+            yield Notice(one_line(f"skipped {listed(others)}: not a manifest."))
 
     def _objects(self, file: Path, into: Rendered) -> list[Resource]:
         name = self.workspace.shown(file)

@@ -6,11 +6,11 @@ from typing import Any, Self
 
 from attrs import evolve
 
-from clusterproof.assumption_kinds import DetailLine, ShortForm, SpecificAssumption
 from clusterproof.checker.results.codes import UNANSWERED
 from clusterproof.checker.results.event_names import stored_event
 from clusterproof.data_classes import frozen
 from clusterproof.groups import grouped
+from clusterproof.notices import Notice, Place, ShortForm
 from clusterproof.wording import dashed, some_of
 
 
@@ -87,14 +87,14 @@ class Entry:
         return evolve(self, why_open=why, details=details, affects=affects)
 
 
-def exempt_lines(entries: Iterable[Entry]) -> Iterator[str]:
+def exempt_lines(entries: Iterable[Entry]) -> Iterator[Notice]:
     """A sentence for each exemption that is used."""
     used = grouped((each.answer, each) for each in entries)
     for exemption in Exemption:
         for why, names in grouped((each.why, each.about) for each in used.get(exemption, ())).items():
             own = tuple(sorted({*names}))
             line, words = exemption.value.format(names=some_of(own), why=why), _NOT_CHECKED.get(exemption)
-            yield SpecificAssumption(line, ShortForm(words, own)) if words else DetailLine(line)
+            yield Notice(line, ShortForm(words, own) if words else None, Place.EXEMPT)
 
 
 def account_json(entries: Iterable[Entry]) -> list[dict[str, Any]]:

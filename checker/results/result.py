@@ -26,6 +26,7 @@ from clusterproof.checker.results.verdict import FailOn, Verdict, combined, exit
 from clusterproof.data_classes import frozen
 from clusterproof.groups import grouped
 from clusterproof.limits import Effect, Limit
+from clusterproof.notices import Notice, Place
 from clusterproof.wording import with_object
 
 VERSION = 1
@@ -253,7 +254,8 @@ class CheckResult(Displayed):
     timing: str
     properties: tuple[PropertyResult, ...] = ()
     explorations: tuple[Exploration, ...] = ()
-    assumptions: tuple[str, ...] = ()
+    notices: tuple[Notice, ...] = ()
+    """Its assumptions, and those of its warnings that are only about speed."""
     never_fired: tuple[str, ...] = ()
     """The actions that never changed a state."""
     never_struck: tuple[str, ...] = ()
@@ -301,6 +303,11 @@ class CheckResult(Displayed):
         if not self.cells:
             return self.caveats
         return grouped(dict.fromkeys((limit, cell.event) for cell in self.cells for limit in cell.caveats).keys())
+
+    @property
+    def assumptions(self) -> tuple[str, ...]:
+        """What the verdicts rest on."""
+        return tuple(each.text for each in self.notices if each.place is not Place.SPEED)
 
     @property
     def states(self) -> int:
@@ -421,7 +428,7 @@ class CheckResult(Displayed):
             "seconds": round(self.seconds, 3),
             "peak_mib": round(self.peak_mib, 1),
             "chance_missed": self.chance_missed,
-            "assumptions": [*map(str, self.assumptions)],
+            "assumptions": [*self.assumptions],
             "reductions": reductions_json(self.reductions),
             "audit": self.audit and self.audit.to_json(),
             "explorations": [*map(_exploration_json, self.explorations)],

@@ -21,5 +21,5 @@ def unexplored(subject: Subject, compiled: Compiled | None = None, evidence: Evi
         engine=subject.request.engine,
         timing=subject.system.timing,
         properties=tuple(results.values()),
-        assumptions=assumptions_of(compiled),
+        notices=assumptions_of(compiled),
     )

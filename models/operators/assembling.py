@@ -22,13 +22,14 @@ from clusterproof.models.operators.running.replacing import functions_in, servic
 from clusterproof.models.operators.scenario import Apply, Scenario, definitions_in, objects_in
 from clusterproof.models.operators.starting import Loader
 from clusterproof.models.operators.world import World
+from clusterproof.notices import Notice
 
 
 class Assembled(NamedTuple):
     """An operator after its reference run."""
 
     oracle: Oracle
-    assumptions: list[str]
+    assumptions: list[str | Notice]
     """Those about its start."""
 
 

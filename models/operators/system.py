@@ -35,6 +35,7 @@ from clusterproof.models.operators.scenario import GivenManifests, Scenario, Use
 from clusterproof.models.operators.steps.faults import start_process
 from clusterproof.models.operators.steps.reconciling import canonical
 from clusterproof.models.operators.world import ArgumentError, CannotFollowError, World
+from clusterproof.notices import Notice
 from clusterproof.system import Narration
 
 USUAL_FAULTS = {"crash": 1, "lose-request": 1, "lose-reply": 1}
@@ -140,7 +141,11 @@ def _trial(scenario: Scenario) -> Trial:
 
 
 def _system(
-    oracle: Oracle, faults: Mapping[str, int], invariants: Sequence[Invariant], assumed: list[str], obstacle: str
+    oracle: Oracle,
+    faults: Mapping[str, int],
+    invariants: Sequence[Invariant],
+    assumed: list[str | Notice],
+    obstacle: str,
 ) -> System[OperatorState]:
     m, stepper = oracle.model, Stepper(oracle.model)
     first = _first_world(m)
@@ -170,7 +175,7 @@ def _system(
             Resource: [*dict.fromkeys(each.resource for each in m.server.kinds if m.operator.watches(each.resource))]
         },
         assumptions=[*errors_without_faults(oracle.reference_run), *assumed, *assumptions_of(m, oracle.reference_run)],
-        late_assumptions=lambda: [type(each)(m.masked(each)) for each in oracle.blind_spots.assumptions()],
+        late_assumptions=lambda: [evolve(e, text=m.masked(e.text)) for e in oracle.blind_spots.assumptions()],
         narration=Narration(
             describe=lambda s: [", ".join(m.title(each.key) for each in s.packed.world.objects) or "an empty cluster"],
             machinery=[action for each in components for action in each.actions if not action.fault],

@@ -9,6 +9,7 @@ from unittest.mock import Mock
 
 import pytest
 import yaml
+from support.harness.notices import texts
 from support.kubernetes.builder import apart, node, service, thing, workload
 
 from clusterproof import (
@@ -417,7 +418,7 @@ def test_a_changed_kubelet_meets_a_crash_during_the_outage():
     assert refuted_cells(waiting) == {(WEB, OUTAGE)}
     assert (never.traces[0].property_name, never.traces[0].events) == (CONVERGE, (CRASH,))
     assert [each.verdict for each in mended.cells] == [Verdict.PROVED]
-    assert "budget crash-container: 1" in mended.assumptions
+    assert "budget crash-container: 1" in texts(mended.assumptions)
 
 
 def test_walks_meet_that_crash_only_once():

@@ -2,11 +2,11 @@
 
 from collections.abc import Iterator
 
-from clusterproof.assumption_kinds import ShortForm, SpecificAssumption
 from clusterproof.checker.k8s.cluster.assumed_storage import bindings_of
 from clusterproof.models.kubernetes import api
 from clusterproof.models.kubernetes.decisions.claim_binding import Binder, Premise
 from clusterproof.models.kubernetes.setup.workloads import full_name, workloads_of
+from clusterproof.notices import Notice, ShortForm
 
 _SENTENCES = {
     Premise.NO_DEFAULT_CLASS: (
@@ -33,10 +33,10 @@ _SHORT_FORMS = {
 }
 
 
-def premises_of_claims(manifests: api.Manifests) -> Iterator[str]:
+def premises_of_claims(manifests: api.Manifests) -> Iterator[Notice]:
     """The assumptions about the claims of each workload."""
     binder = Binder([manifests])
     for workload in workloads_of(manifests):
         name, found = full_name(workload), {each.premise for each in bindings_of(workload, manifests, binder)}
         for premise in (each for each in Premise if each in found):
-            yield SpecificAssumption(_SENTENCES[premise].format(names=name), ShortForm(_SHORT_FORMS[premise], (name,)))
+            yield Notice(_SENTENCES[premise].format(names=name), ShortForm(_SHORT_FORMS[premise], (name,)))

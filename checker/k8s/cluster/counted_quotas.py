@@ -12,7 +12,6 @@ from collections.abc import Collection, Iterator, Sequence
 
 import attrs
 
-from clusterproof.assumption_kinds import DetailLine, ShortForm, SpecificAssumption
 from clusterproof.checker.k8s.cluster.facts.injections import injectors_of
 from clusterproof.checker.k8s.cluster.present.owners import own_and_other_pods
 from clusterproof.checker.k8s.cluster.present.successors import Successor
@@ -30,6 +29,7 @@ from clusterproof.models.kubernetes.decisions.resource_quota import COUNTED_KIND
 from clusterproof.models.kubernetes.limit_kinds import ModelLimitKind
 from clusterproof.models.kubernetes.manifests.pod_specs import pod_origins, with_pod_specs
 from clusterproof.models.kubernetes.setup.constants.dropped_quotas import is_about_claims
+from clusterproof.notices import Notice, Place, ShortForm
 from clusterproof.wording import counted, some_of
 
 _COUNTS = frozenset({"pods", STORED_PODS, *COUNTED_KINDS.values()})
@@ -78,7 +78,7 @@ def _without(inputs: Inputs, quotas: Collection[Ref], why: str) -> Inputs:
     """The inputs in which the model does not enforce some quotas."""
     (manifests,) = inputs.applied
     kept = tuple(_unenforced(each) if Ref.to(each) in quotas else each for each in manifests.resource_quotas)
-    lines = (DetailLine(f"{each} {why}.") for each in sorted(map(str, quotas)))
+    lines = (Notice(f"{each} {why}.", place=Place.WITHOUT_TABLE) for each in sorted(map(str, quotas)))
     applied = (attrs.evolve(manifests, resource_quotas=kept),)
     return attrs.evolve(inputs, applied=applied, assumed=(*inputs.assumed, *lines))
 
@@ -121,7 +121,7 @@ def _with_dumped_sizes(inputs: Inputs, dumped: CountedPods) -> Inputs:
     applied = tuple(with_pod_specs(each, sized) for each in inputs.applied)
     why = "are larger than their template. For quotas, new pods are assumed to be just as large."
     short = ShortForm("new pods of {names} as large as the running ones", tuple(larger))
-    lines = [SpecificAssumption(f"The running pods of {some_of(larger)} {why}", short)] if larger else []
+    lines = [Notice(f"The running pods of {some_of(larger)} {why}", short)] if larger else []
     return attrs.evolve(inputs, applied=applied, assumed=(*inputs.assumed, *lines))
 
 

@@ -7,7 +7,6 @@ from collections.abc import Iterator
 
 import attrs
 
-from clusterproof.assumption_kinds import DetailLine
 from clusterproof.checker.k8s.cluster.facts.dependencies.discovery import find_dependencies
 from clusterproof.checker.k8s.cluster.facts.dependencies.infrastructure import dns_service
 from clusterproof.checker.request.inputs import Inputs
@@ -19,6 +18,7 @@ from clusterproof.models.kubernetes.api.selectors import matches_labels
 from clusterproof.models.kubernetes.manifests.limits import MAX_OBJECTS, objects_to_check
 from clusterproof.models.kubernetes.manifests.pod_specs import pod_origins
 from clusterproof.models.kubernetes.manifests.routes import routes
+from clusterproof.notices import Notice, Place
 from clusterproof.properties.catalogue import CATALOGUE
 from clusterproof.wording import counted, dashed
 
@@ -45,7 +45,10 @@ def without_unused_objects(inputs: Inputs, request: Request) -> Inputs:
     kept = len(objects_to_check(applied))
     if kept in (total, 0):  # an empty model would pass
         return inputs
-    line = DetailLine(f"The model leaves out {counted(total - kept, 'object')}: unused ConfigMaps and Services.")
+    line = Notice(
+        f"The model leaves out {counted(total - kept, 'object')}: unused ConfigMaps and Services.",
+        place=Place.WITHOUT_TABLE,
+    )
     return attrs.evolve(inputs, applied=applied, assumed=(*inputs.assumed, line))
 
 

@@ -22,5 +22,5 @@ def with_certain_mistakes(subject: Subject) -> Subject:
     inputs, request = subject.made_from or (subject.inputs, subject.request)
     assert inputs is not None
     said = {one_line(str(each)) for version in inputs.applied for each in version.remarks if each.is_refused}
-    warnings = tuple(each for each in subject.file_warnings if each not in said)
-    return attrs.evolve(subject, mistakes=certain_among(mistakes_in(inputs, request), request), file_warnings=warnings)
+    mistakes = certain_among(mistakes_in(inputs, request), request)
+    return attrs.evolve(subject, mistakes=mistakes, notices=subject.without_warnings(said))

@@ -13,7 +13,6 @@ from typing import Any
 import attrs
 from attrs import field
 
-from clusterproof.assumption_kinds import DetailLine, ShortForm, SpecificAssumption
 from clusterproof.checker import work_clock
 from clusterproof.checker.check.selection import report_refuted
 from clusterproof.checker.interrupts import deferred_interrupts, dropped_when, was_interrupted
@@ -60,6 +59,7 @@ from clusterproof.checker.search.shared.time_left import GroupTime, TimeLeft
 from clusterproof.data_classes import define
 from clusterproof.deadlines import Overdue
 from clusterproof.models.kubernetes.api.refs import Ref
+from clusterproof.notices import Notice, Place, ShortForm, as_notices
 from clusterproof.properties.workloads import CONVERGE
 from clusterproof.system import Bounds
 
@@ -100,8 +100,8 @@ def check_events(
     result = with_untraced_shortages(
         plan, attrs.evolve(result, properties=(*result.properties, *simulations.without_row))
     )
-    assumed = (*_stand_ins_in_findings(plan, result), *result.assumptions)
-    result = attrs.evolve(result, assumptions=assumed, seconds=work_clock.now() - limit.started)
+    assumed = (*_stand_ins_in_findings(plan, result), *result.notices)
+    result = attrs.evolve(result, notices=assumed, seconds=work_clock.now() - limit.started)
     return in_requested_order(with_time_limit(result, share_of(limit.over())), subject)
 
 
@@ -112,14 +112,14 @@ def _with_simulated_steps(result: CheckResult) -> CheckResult:
     return attrs.evolve(result, never_fired=never_fired, marks_missing=() if taken else result.marks_missing)
 
 
-def _stand_ins_in_findings(plan: EventPlan, result: CheckResult) -> Iterator[str]:
+def _stand_ins_in_findings(plan: EventPlan, result: CheckResult) -> Iterator[Notice]:
     """A finding calls the owner of some pods by the kind that the model has for it."""
     refuted = {one.object_name for one in result.properties if one.verdict is Verdict.REFUTED}
     for name, each in plan.whole.dumped.stand_ins.items():
         if name in refuted and name != str(each.owner):
             kind = Ref.named(name).kind
             short = ShortForm(f"pods of {{names}} are replaced as in a {kind}", (str(each.owner),))
-            yield SpecificAssumption(f"{each.owner} is assumed to replace its pods like a {kind}.", short)
+            yield Notice(f"{each.owner} is assumed to replace its pods like a {kind}.", short)
 
 
 def _unplanned_result(subject: Subject, why: StopReason) -> CheckResult:
@@ -346,7 +346,7 @@ def _searches_of(
             question=question,
             waiting=tuple(e for e in waiting if e.event == question.event and e.workload in group.rows(question)),
             unanswered=tuple(playback.unanswered(question)),
-            assumed=tuple(playback.assumed()),
+            assumed=as_notices(playback.assumed()),
             is_simulated=question in played and not simulation.failure,
             instead=simulated_result(plan, simulation, question.event) if group.loses_a_zone and may_go_on() else None,
         )
@@ -384,10 +384,10 @@ def _joined(
 ) -> CheckResult:
     are_groups = plan.groups[0].objects != subject.request.group or any(each.group.under_quota for each in searches)
     result = joined(combined_results([*_without_partial_proofs(searches, found)], are_groups=are_groups))
-    if subject.shares_timers and Reduction.COMPOSITION in result.reductions and OWN_TIMERS not in result.assumptions:
+    if subject.shares_timers and Reduction.COMPOSITION in result.reductions and OWN_TIMERS not in result.notices:
         # One event meets a cluster at rest, so only its repair could miss a moment.
-        line = OWN_TIMERS if plan.additions.has_further_events else DetailLine(OWN_TIMERS)
-        result = attrs.evolve(result, assumptions=(*result.assumptions, line))
+        line = OWN_TIMERS if plan.additions.has_further_events else Notice(OWN_TIMERS.text, place=Place.WITHOUT_TABLE)
+        result = attrs.evolve(result, notices=(*result.notices, line))
     cells = tuple(joined_cells(plan, (cell for each in found for cell in each.cells)))
     empty = {(CONVERGE, name) for name in plan.without_pods}  # no pod is left that could fail to come back
     own = (unproved(one, "the workload has no pods") if one.key in empty else one for one in result.properties)

@@ -11,11 +11,11 @@ from pathlib import Path
 
 from attrs import Factory
 
-from clusterproof.assumption_kinds import ShortForm, SpecificAssumption
 from clusterproof.checker.repository.isolation import sandbox
 from clusterproof.checker.repository.isolation.processes import Limits, ProgramError, run_program
 from clusterproof.checker.repository.isolation.sandbox import Hidden
 from clusterproof.data_classes import define
+from clusterproof.notices import Notice, ShortForm
 
 LIMITS = Limits(memory_bytes=2 * 2**30)
 """The limits for each call."""
@@ -56,7 +56,7 @@ class Renderers:
                 raise
         return _run(words, folder, self._hidden[program])
 
-    def warnings(self) -> Iterator[str]:
+    def warnings(self) -> Iterator[Notice]:
         """A line for each program that ran without the whole sandbox. Users of other systems expect none."""
         for program, hidden in self._hidden.items() if sys.platform == "linux" else ():
             names = {Hidden.FILES: "your other files", Hidden.NETWORK: "the network"}
@@ -65,7 +65,7 @@ class Renderers:
                 why = "it does not start in one, like most wrappers" if is_wrapper else "this system does not allow it"
                 name = Path(program).name
                 short = ShortForm("trusted sources ({names} ran without a full sandbox)", (name,))
-                yield SpecificAssumption(f"{name} ran without a sandbox for {seen}, because {why}.", short)
+                yield Notice(f"{name} ran without a sandbox for {seen}, because {why}.", short)
 
 
 def _strictest(program: str, hidden: Hidden) -> Hidden:

@@ -107,7 +107,7 @@ def _read_definition(top: Fields) -> CustomResourceDefinition:
         spec=schema.fields.get("spec") or Schema({"type": "object", "preserve-unknown-fields": schema.keeps_unknown}),
         status=schema.fields.get("status") or Schema({"type": "object"}),
         source=top.source,
-        not_modelled=_summarised(list(top.document.notes())),
+        not_modelled=_summarised([each.text for each in top.document.notes()]),
     )
 
 

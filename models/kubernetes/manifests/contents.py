@@ -11,6 +11,7 @@ from clusterproof.models.kubernetes.api.omissions import Omission
 from clusterproof.models.kubernetes.manifests.errors import ManifestError
 from clusterproof.models.kubernetes.manifests.resources import Resource
 from clusterproof.models.kubernetes.manifests.secret_values import SecretValues
+from clusterproof.notices import Notice
 
 
 @frozen(kw_only=True)
@@ -21,7 +22,7 @@ class Contents:
     omitted: Sequence[Omission] = ()
     errors: Sequence[ManifestError] = ()
     """The errors of the files that cannot be read."""
-    warnings: Sequence[str] = ()
+    warnings: Sequence[str | Notice] = ()
     secrets: SecretValues = Factory(SecretValues)
     """The values that no error may show."""
     doubtful: Collection[str] = ()

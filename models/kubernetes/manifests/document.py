@@ -11,7 +11,8 @@ from clusterproof.models.kubernetes.api import Source
 from clusterproof.models.kubernetes.api.remarks import Flaw, Remark
 from clusterproof.models.kubernetes.api.rest.schemas import ANYTHING, Schema
 from clusterproof.models.kubernetes.manifests.errors import one_line, shortened
-from clusterproof.models.kubernetes.manifests.harmless import HarmlessLine, is_harmless_field
+from clusterproof.models.kubernetes.manifests.harmless import is_harmless_field
+from clusterproof.notices import Notice, Place
 
 
 @define
@@ -33,14 +34,14 @@ class Document:
     """The paths of those that do not."""
     invalid_in_pods: list[tuple[str, str]] = field(init=False, factory=list)
     """The path of a template's spec, and a rule that its pods break."""
-    _notes: list[tuple[int, str]] = field(init=False, factory=list)
+    _notes: list[tuple[int, Notice]] = field(init=False, factory=list)
     _remarks: dict[Remark, None] = field(init=False, factory=dict)
 
     def note(self, line: int, path: str, remark: str, value: object) -> None:
         """Record that a field is not modelled, as one sentence with its place."""
         text = one_line(f"{Source(self.file, line)}: {self.sentence(path, remark)}")
         is_harmless = is_harmless_field(self.title.partition("/")[0], path, value)
-        self._notes.append((line, HarmlessLine(text) if is_harmless else text))
+        self._notes.append((line, Notice(text, place=Place.HARMLESS if is_harmless else Place.DOUBTFUL)))
 
     def warn(
         self, line: int, path: str, remark: str, flaw: Flaw = Flaw.DOUBTFUL_VALUE, *, may_be_refused: bool = False
@@ -54,7 +55,7 @@ class Document:
         """A remark on a field, with the name of the object."""
         return one_line(f"{shortened(self.title)} {shortened(path)} {remark}{'' if remark.endswith('?') else '.'}")
 
-    def notes(self) -> Iterator[str]:
+    def notes(self) -> Iterator[Notice]:
         """The notes, in the order of the lines."""
         return (text for _, text in sorted(self._notes, key=lambda note: note[0]))
 

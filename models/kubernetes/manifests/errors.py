@@ -38,7 +38,7 @@ def shortened(text: str) -> str:
 def one_line(text: str) -> str:
     """The text with escaped control characters, because names and values come from the user's file."""
     if text.isprintable():
-        return text  # an assumption keeps its kind
+        return text
     return "".join(char if char.isprintable() else char.encode("unicode_escape").decode() for char in text)
 
 

@@ -7,7 +7,6 @@ from collections.abc import Iterator, Mapping
 
 from attrs import evolve
 
-from clusterproof.assumption_kinds import ShortForm, SpecificAssumption
 from clusterproof.models.kubernetes.api import ConfigMap, Manifests
 from clusterproof.models.kubernetes.api.other import Secret
 from clusterproof.models.kubernetes.api.refs import Ref
@@ -16,6 +15,7 @@ from clusterproof.models.kubernetes.api.written import WrittenObject, at, items_
 from clusterproof.models.kubernetes.manifests.errors import one_line, shortened
 from clusterproof.models.kubernetes.manifests.hooks import is_hook
 from clusterproof.models.kubernetes.manifests.pod_specs import pod_specs
+from clusterproof.notices import Notice, ShortForm
 
 MARKS: Mapping[str, str] = {
     "cert-manager.io/allow-direct-injection": "cert-manager",
@@ -47,7 +47,7 @@ def with_filled_keys(manifests: Manifests) -> Manifests:
     if not needed:
         return manifests
     writers = {target: _writer(each) for each in manifests.written for target in targets_of(each)}
-    warnings: list[str] = []
+    warnings: list[str | Notice] = []
 
     def filled[ConfigObject: (ConfigMap, Secret)](
         each: ConfigObject, kind: str, keys: frozenset[str]
@@ -61,7 +61,7 @@ def with_filled_keys(manifests: Manifests) -> Manifests:
         lacks = f"{kind}/{each.metadata.name} lacks {shortened(', '.join(sorted(missing)))}"
         line = one_line(f"{each.source}: {lacks}; {guess}.")
         short = ShortForm("a controller adds the missing keys of {names}", (str(Ref.to(each)),))
-        warnings.append(SpecificAssumption(line, short) if writer else line)
+        warnings.append(Notice(line, short) if writer else line)
         return frozenset(missing)
 
     secrets = tuple(evolve(each, keys=each.keys | filled(each, "Secret", each.keys)) for each in manifests.secrets)

@@ -40,12 +40,6 @@ _CUSTOM_KINDS = (
 )
 
 
-class HarmlessLine(str):
-    """A line about an ignored field or object that cannot change a verdict."""
-
-    __slots__ = ()
-
-
 def is_harmless_field(kind: str, path: str, value: object) -> bool:
     """Whether an ignored field of some kind of object cannot change a verdict with this value."""
     full = re.sub(r"\[.*?]", "", f"{kind}.{path}")

@@ -16,6 +16,7 @@ from clusterproof.models.kubernetes.decisions.admission.surroundings import Surr
 from clusterproof.models.kubernetes.manifests.fields import Fields
 from clusterproof.models.kubernetes.manifests.metadata import read_metadata
 from clusterproof.models.kubernetes.manifests.pod_specs import pod_specs, with_pod_specs
+from clusterproof.notices import Place, as_notices
 
 MAX_USER_PRIORITY = 1_000_000_000
 """The highest priority that a user may define."""
@@ -57,4 +58,4 @@ def with_pod_classes(manifests: Manifests) -> Manifests:
         if name and name not in classes and name not in SYSTEM_PRIORITIES
     )
     admitted = with_pod_specs(manifests, lambda spec, _: with_classes(spec, around))
-    return evolve(admitted, not_modelled=(*manifests.not_modelled, *missing))
+    return evolve(admitted, not_modelled=(*manifests.not_modelled, *as_notices(missing, Place.DOUBTFUL)))

@@ -7,9 +7,9 @@ from typing import Any
 
 from attrs import field
 
-from clusterproof.assumption_kinds import SpecificAssumption
 from clusterproof.data_classes import define
 from clusterproof.models.operators.oracle.patterns import Difference, Pattern, compared
+from clusterproof.notices import Notice, Place
 
 _ON_THE_FIRST_SCREEN = 3
 
@@ -38,13 +38,13 @@ class BlindSpots:
                 self.note(each.path, each.excuse)
         return differing
 
-    def assumptions(self) -> Iterator[str]:
+    def assumptions(self) -> Iterator[Notice]:
         """One line for the first screen, and one for each place that it has no room for."""
         places = sorted(self._places)
         first, others = places[:_ON_THE_FIRST_SCREEN], places[_ON_THE_FIRST_SCREEN:]
         if first:
-            yield SpecificAssumption(f"not compared: {'; '.join(first)}" + f"; and {len(others)} more" * bool(others))
-        yield from (f"not compared: {each}" for each in others)
+            yield Notice(f"not compared: {'; '.join(first)}" + f"; and {len(others)} more" * bool(others))
+        yield from (Notice(f"not compared: {each}", place=Place.DETAILS) for each in others)
 
 
 def location(path: tuple[str, ...]) -> str:

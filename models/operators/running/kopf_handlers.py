@@ -25,7 +25,6 @@ from kopf._core.engines import activities, daemons, indexing, posting
 from kopf._core.intents import causes, handlers
 from kopf._core.reactor import inventory, processing
 
-from clusterproof.assumption_kinds import SpecificAssumption
 from clusterproof.data_classes import define
 from clusterproof.models.operators.api_server import ApiServer, Kind, Objects, Request, Response, Stored
 from clusterproof.models.operators.running.daemons import Daemon
@@ -35,6 +34,7 @@ from clusterproof.models.operators.running.operator import Queue, error_text
 from clusterproof.models.operators.running.rerun import Runner
 from clusterproof.models.operators.running.sandbox import replaced, run_to_completion
 from clusterproof.models.operators.world import NO_OBJECT, DelayedTask, RunInput, RunResult, Suspension, Task
+from clusterproof.notices import Notice
 
 _STARTUP = Task(NO_OBJECT, "startup")
 
@@ -133,13 +133,13 @@ class KopfHandlers:
         return reasons
 
     @property
-    def assumptions(self) -> Sequence[str]:
+    def assumptions(self) -> Sequence[str | Notice]:
         """The ways in which the model simplifies kopf."""
         kinds = {each.kind for each in self._resources.values()}
         unserved = [each.id for each in self._unserved()]
         patience = "its batch window" if _SKIPS_EVENTS else "5 seconds"
         hears = f"kopf hears of every change to {', '.join(sorted(kinds))}, and of its own patches within {patience}"
-        lines = [
+        lines: list[str | Notice] = [
             *[hears] * bool(kinds),
             "kopf retries a handler without touching the object first",
             "unless a handler has retries=, kopf retries only when everybody else has finished",
@@ -152,7 +152,7 @@ class KopfHandlers:
             lines.append("a daemon starts once its object has kopf's finalizer; otherwise kopf might never stop it")
         if unserved:
             names = ", ".join(dict.fromkeys(unserved))
-            lines.append(SpecificAssumption(f"never called, because their kinds have no CRD here: {names}"))
+            lines.append(Notice(f"never called, because their kinds have no CRD here: {names}"))
         return [*lines, *["admission handlers are not called"] * bool(self.registry._webhooks.get_all_handlers())]
 
     # ---------------------------------------------------------------- the queue

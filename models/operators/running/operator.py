@@ -10,6 +10,7 @@ from typing import Protocol
 from clusterproof.models.operators.api_server import Objects, Stored
 from clusterproof.models.operators.running.loading import Program
 from clusterproof.models.operators.world import DelayedTask, RunInput, RunResult, Task
+from clusterproof.notices import Notice
 
 Queue = tuple[Task, ...]
 
@@ -18,7 +19,7 @@ class Operator(Protocol):
     """A reconcile function, or kopf with its handlers."""
 
     @property
-    def assumptions(self) -> Sequence[str]:
+    def assumptions(self) -> Sequence[str | Notice]:
         """The assumptions of a verdict about how the operator is called."""
         ...
 

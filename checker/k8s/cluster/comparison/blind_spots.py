@@ -12,6 +12,7 @@ from clusterproof.models.kubernetes.components.initialization import long_runnin
 from clusterproof.models.kubernetes.manifests.lists import text_at
 from clusterproof.models.kubernetes.setup.growing_pool import KARPENTER
 from clusterproof.models.kubernetes.setup.workloads import full_name, identity_of, template_of, workloads_of
+from clusterproof.notices import Notice, Place
 from clusterproof.wording import series, some_of
 
 BUDGET = "PodDisruptionBudget"
@@ -19,8 +20,8 @@ OBSTACLES = (BUDGET, "ResourceQuota", "LimitRange", "MutatingWebhookConfiguratio
 """The kinds that can stop an eviction or a new pod."""
 
 
-def blind_spots(inputs: Inputs, present: Present, *, drains: bool, counts_room: bool) -> dict[str, str]:
-    """The sentences that stand beside the answer, by their codes. drains: whether an event drains a node."""
+def blind_spots(inputs: Inputs, present: Present, *, drains: bool, counts_room: bool) -> list[Notice]:
+    """What the input lacks, or the count of capacity ignores. drains: whether an event drains a node."""
     manifests = inputs.applied[0]
     ignored = sorted(
         {text_at(each.node, "kind") or "" for each in inputs.topology.other_objects}.intersection(OBSTACLES)
@@ -36,7 +37,7 @@ def blind_spots(inputs: Inputs, present: Present, *, drains: bool, counts_room: 
         found["node-pools"] = _about_node_pools(present)
         found["injection"] = _about_injections(manifests, present)
         found["vertical-autoscaler"] = _about_vertical_autoscalers(manifests)
-    return {code: text for code, text in found.items() if text}
+    return [Notice(text, place=Place.CAVEAT, about=code) for code, text in found.items() if text]
 
 
 def _about_budgets(manifests: api.Manifests, present: Present) -> str:

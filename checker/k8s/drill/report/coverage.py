@@ -4,7 +4,6 @@ from collections import Counter
 from collections.abc import Iterable, Iterator
 from typing import Any
 
-from clusterproof.assumption_kinds import SourceAssumption
 from clusterproof.checker.k8s.cluster.programs import is_load_generator
 from clusterproof.checker.k8s.drill.plan.coverage import Coverage
 from clusterproof.checker.k8s.drill.report.words import workload_names
@@ -24,6 +23,7 @@ from clusterproof.checker.request.omissions import (
 from clusterproof.groups import grouped
 from clusterproof.models.kubernetes.api.omissions import Reason
 from clusterproof.models.kubernetes.setup.workloads import full_name, replicas_of
+from clusterproof.notices import Place, as_notices
 from clusterproof.wording import counted, listed
 
 INTERRUPTED = "The drill was interrupted before all placements and fixes were tried."
@@ -103,8 +103,8 @@ def missing_part(coverage: Coverage) -> str:
 
 def assumed_sources(coverage: Coverage, *, verbose: bool) -> Iterator[str]:
     """A sentence for each assumption with which the charts were rendered."""
-    lines = rendering_assumptions(coverage.folders)
-    return (f"Assumed: {each}" for each in lines if verbose or isinstance(each, SourceAssumption))
+    notices = as_notices(rendering_assumptions(coverage.folders))
+    return (f"Assumed: {each}" for each in notices if verbose or each.place is Place.SOURCES)
 
 
 def coverage_lines(coverage: Coverage) -> Iterator[str]:

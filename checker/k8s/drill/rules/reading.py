@@ -30,7 +30,7 @@ def input_(facts: Facts) -> Iterator[Note]:
     recorded = {one_line(str(each)) for each in facts.manifests.remarks}
     for note in notes_of_remarks(facts, Flaw.REPEATED_OBJECT):  # one line on the screen has to name both places
         yield Note(objects=note.objects[:1], data={"text": f"{note.source}: {note.data['text']}"})
-    yield from (_quoting(text) for text in facts.manifests.warnings if text not in recorded)
+    yield from (_quoting(text) for text in map(str, facts.manifests.warnings) if text not in recorded)
 
 
 @warning("A declared dependency has no effect", QUOTED)

@@ -9,7 +9,6 @@ from __future__ import annotations
 
 from collections.abc import Iterator
 
-from clusterproof.assumption_kinds import DetailLine
 from clusterproof.checker.k8s.cluster.whole import WholeCluster
 from clusterproof.checker.k8s.recovery.plan import EventPlan, WorkloadGroup
 from clusterproof.checker.k8s.recovery.questions import UNASKED_KINDS
@@ -26,6 +25,7 @@ from clusterproof.models.kubernetes.decisions.node_lifecycle import zone_name
 from clusterproof.models.kubernetes.excuses import ZONE_REASONS, Excuse
 from clusterproof.models.kubernetes.setup.initial.pod_pools import pod_pools
 from clusterproof.models.kubernetes.state.scope import ClusterScope
+from clusterproof.notices import Notice, Place
 from clusterproof.properties.excuses import excuses, has_tied_claim
 from clusterproof.wording import some_of
 
@@ -48,7 +48,7 @@ def limits_of_zones(scope: ClusterScope) -> Iterator[Limit]:
             yield Limit(LimitKind.ZONE_WITH_QUORUM, zone_name(scope.nodes[n].labels))
 
 
-def waiting_lines(plan: EventPlan, without_pods: set[str]) -> Iterator[str]:
+def waiting_lines(plan: EventPlan, without_pods: set[str]) -> Iterator[Notice]:
     """What may wait for a lost zone, by reason. without_pods: what is scaled to zero."""
     groups = [each for each in plan.groups if each.loses_a_zone]
     found = [pair for each in groups for pair in _waiting_in(each, plan.whole) if pair[1] not in without_pods]
@@ -57,7 +57,8 @@ def waiting_lines(plan: EventPlan, without_pods: set[str]) -> Iterator[str]:
     by_excuse = grouped(found)
     for excuse in (each for each in dict.fromkeys([*ZONE_REASONS, *Excuse]) if each in by_excuse):
         names = some_of(sorted({*by_excuse[excuse]}), MAX_NAMES)
-        yield DetailLine(f"{names} may wait until a lost zone returns, because {excuse.for_a_zone}.")
+        line = f"{names} may wait until a lost zone returns, because {excuse.for_a_zone}."
+        yield Notice(line, place=Place.EXEMPT)
 
 
 def _waiting_in(group: WorkloadGroup, whole: WholeCluster) -> Iterator[tuple[Excuse, str]]:

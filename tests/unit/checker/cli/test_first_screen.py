@@ -10,7 +10,6 @@ from attrs import evolve
 from support.harness.evidence import giving
 
 from clusterproof import Map, System
-from clusterproof.assumption_kinds import BudgetAssumption, SpecificAssumption
 from clusterproof.checker.reports.conclusion.expected import ExpectedFindings
 from clusterproof.checker.reports.conclusion.report_data import ReportData
 from clusterproof.checker.reports.diagnostics.of_checks import check_diagnostics
@@ -24,6 +23,7 @@ from clusterproof.checker.results.result import CheckResult, Exploration, Proper
 from clusterproof.checker.results.stop_reason import more_seconds_over, seconds_bound, states_bound
 from clusterproof.checker.results.trace import Trace, TraceStep, Why, Witness
 from clusterproof.checker.results.verdict import Verdict
+from clusterproof.notices import Notice, Place, as_notices
 from clusterproof.suggested_changes import SuggestedChange
 
 MAX_LINES, WIDTH = 40, 100
@@ -188,8 +188,8 @@ def test_what_has_no_answer_says_what_to_do() -> None:
 
 def test_assumptions_are_chosen_by_their_kind() -> None:
     """The first screen shows specific assumptions and counts the general ones, whatever words they begin with."""
-    assumptions = ("budget cuts are rare", BudgetAssumption("budget crash: 1"), SpecificAssumption("disks are local"))
-    lines = screen(PropertyResult(name="calm", evidence=giving(Verdict.PROVED)), assumptions=assumptions)
+    assumptions = ("budget cuts are rare", Notice("budget crash: 1", place=Place.SCOPE), Notice("disks are local"))
+    lines = screen(PropertyResult(name="calm", evidence=giving(Verdict.PROVED)), notices=as_notices(assumptions))
 
     assert "  assumed   disks are local" in lines
     assert "  details   Add -v to see every verdict and 1 assumption." in lines

@@ -22,6 +22,8 @@ from unit.checker.repository.repositories import (
     write,
 )
 
+from clusterproof.notices import Notice
+
 HELMFILE = "releases:\n- name: a\n  chart: ./charts/shop\n  values: [settings/a.yaml]\n"
 
 
@@ -241,7 +243,7 @@ def test_nothing_to_drill_is_about_what_was_read(drill):
 def test_ordinary_files_at_the_top_get_no_warning():
     """They are named only beside manifests, or to explain that nothing was found."""
     write({"package.json": "{}"})
-    assert deployed().warnings == ["skipped package.json: not a manifest."]
+    assert deployed().warnings == [Notice("skipped package.json: not a manifest.")]
 
     write({"k8s/web.yaml": workload("web")})
     assert deployed().warnings == []

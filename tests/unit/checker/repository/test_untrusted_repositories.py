@@ -218,7 +218,7 @@ def test_a_wrapper_runs_with_a_warning(tmp_path, monkeypatch):
     found = read({})
 
     assert replicas(found) == {"shop-shop": 1}
-    assert found.warnings[0].startswith("helm ran without a sandbox for your other files, because")
+    assert str(found.warnings[0]).startswith("helm ran without a sandbox for your other files, because")
 
 
 @needs_helm

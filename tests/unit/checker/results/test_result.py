@@ -5,6 +5,7 @@ from __future__ import annotations
 import json
 
 import attrs
+from support.harness.notices import texts
 from support.systems.small import a_loss_is_noticed, crash, done_is_done, lease, nothing_is_lost, says_nothing, shop
 
 from clusterproof import unbounded
@@ -74,9 +75,9 @@ def test_what_a_verdict_rests_on_is_listed():
     untimed = check_system(shop(done_is_done, crashes=unbounded, assumptions=["jobs are short"]))
     timed = check_system(lease(a_loss_is_noticed))
 
-    assert untimed.assumptions == ("jobs are short", f"budget {crash.name}: unbounded")
-    assert "every component acts as soon as it can" in timed.assumptions
-    assert "budget let-go: 1" in timed.assumptions
+    assert texts(untimed.assumptions) == ("jobs are short", f"budget {crash.name}: unbounded")
+    assert "every component acts as soon as it can" in texts(timed.assumptions)
+    assert "budget let-go: 1" in texts(timed.assumptions)
 
 
 def test_counts_and_memory():

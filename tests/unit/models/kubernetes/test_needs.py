@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 import pytest
+from support.harness.notices import texts
 from support.kubernetes.builder import app, init, probe
 from support.kubernetes.clusters import WORKER, after, changed, is_enabled
 from support.kubernetes.dependencies import inputs_of, system_with_needs
@@ -44,7 +45,7 @@ def test_needs_are_off_unless_asked_for() -> None:
 
     assert len(off.schema.slots) == len(none.schema.slots) < len(on.schema.slots)
     assert len(off.instances) == len(none.instances) < len(on.instances)
-    assert "--set dependencies=on" in inputs_of(ASKS, app("db"), switch="off").assumed[0]
+    assert "--set dependencies=on" in texts(inputs_of(ASKS, app("db"), switch="off").assumed)[0]
 
 
 @pytest.mark.slow

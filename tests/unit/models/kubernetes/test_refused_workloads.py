@@ -25,6 +25,7 @@ from clusterproof.checker.answering.resolving import resolve
 from clusterproof.checker.check import check_system
 from clusterproof.checker.request.request import Request
 from clusterproof.checker.results.verdict import Verdict
+from clusterproof.notices import Place
 
 
 def refuted(name: str, *documents: str, **options: Any) -> set[str]:
@@ -97,5 +98,5 @@ def test_the_report_names_what_is_missing_whatever_is_checked(tmp_path: Path) ->
 
     assert (
         "Deployment/web may not exist, because admission control refuses it when kubectl applies it."
-        in subject.file_warnings
+        in subject.told(Place.WARNING)
     )

@@ -8,6 +8,7 @@ from __future__ import annotations
 from typing import Any
 
 import pytest
+from support.harness.notices import texts
 from support.kubernetes.clusters import (
     CLAIMED,
     USED,
@@ -179,7 +180,7 @@ def test_what_nobody_said_about_volumes_is_assumed_once() -> None:
         workers=2,
         properties=(),
     )
-    says = [line for line in system.assumptions if "StorageClass" in line or "Claim" in line]
+    says = [line for line in texts(system.assumptions) if "StorageClass" in line or "Claim" in line]
 
     assert [line.partition(",")[0] for line in says] == [
         "The default StorageClass is unknown",

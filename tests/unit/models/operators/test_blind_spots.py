@@ -3,10 +3,10 @@
 import pytest
 from support.operators.checking import answers, happened, new
 
-from clusterproof.assumption_kinds import SpecificAssumption
 from clusterproof.checker.check import check_system
 from clusterproof.checker.testing import check
 from clusterproof.errors import SpecError
+from clusterproof.notices import Place, texts_at
 from clusterproof.operators import delete, edit
 
 pytestmark = pytest.mark.slow
@@ -19,7 +19,7 @@ APPENDS = """shared = pykube.ConfigMap.objects(api).get(name="shared")
 
 
 def not_compared(system):
-    lines = (each for each in check_system(system).assumptions if isinstance(each, SpecificAssumption))
+    lines = texts_at(check_system(system).notices, Place.ASSUMED)
     return next((each for each in lines if each.startswith("not compared")), "")
 
 

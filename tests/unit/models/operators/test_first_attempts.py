@@ -5,6 +5,7 @@ import os
 import textwrap
 
 import pytest
+from support.harness.notices import texts
 from support.operators.checking import answers, new, system_of, visible_answers
 
 from clusterproof.checker.check import single_faults
@@ -365,7 +366,7 @@ def test_crashing_pod_stays_so_and_has_a_log(kopf_system):
     container = {"name": "a", "image": "a"}
     pod = {"apiVersion": "v1", "kind": "Pod", "metadata": {"name": "p"}, "spec": {"containers": [container]}}
     crashes = edit("Pod/p", status={"containerStatuses": [container | {"ready": False, "restartCount": 5}]})
-    assumptions = kopf_system(source, [apply(pod), crashes]).assumptions
+    assumptions = texts(kopf_system(source, [apply(pod), crashes]).assumptions)
 
     assert "the fault-free run is right, which makes ConfigMap/report" in assumptions
 
@@ -440,7 +441,7 @@ def test_secrets_of_the_scenario_are_in_no_result(system):
     }
     made = system(source, existing=login, outside={"program:helm": lambda: (0, "ok")}, faults={"crash": 1})
     (trace,) = answers(made)["same-end"].traces
-    text = repr((trace.why, [step.line for step in trace.steps], made.assumptions))
+    text = repr((trace.why, [step.line for step in trace.steps], texts(made.assumptions)))
 
     assert "db://<secret 1>" in text
     assert "hunter2" not in text

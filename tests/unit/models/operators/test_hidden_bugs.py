@@ -10,7 +10,7 @@ import requests
 from support.operators.checking import Thing, answers, happened, new, system_of
 
 from clusterproof import SpecError
-from clusterproof.assumption_kinds import SpecificAssumption
+from clusterproof.notices import Place, as_notices, texts_at
 from clusterproof.operators import apply, delete, edit
 
 CRASH = {"crash": 1}
@@ -403,7 +403,7 @@ def test_misspelled_field_is_named_on_the_first_screen():
     """An edit of a field that the schema lacks changes nothing, so the verdict says so."""
     user = [apply(config_map("c")), new(), edit("ConfigMap/c", dta={"a": "b"})]
     system = system_of(lambda api, name: api.find("Thing", name), user)
-    assert [each for each in system.assumptions if isinstance(each, SpecificAssumption)] == [
+    assert texts_at(as_notices(system.assumptions), Place.ASSUMED) == [
         "it is right that the operator changes only the objects for which it is called",
         "the step `edit ConfigMap/c` does not set dta: the schema has no such field",
     ]

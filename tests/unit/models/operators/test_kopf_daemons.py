@@ -1,6 +1,7 @@
 """Daemons and background tasks of kopf operators, which run as periodic work."""
 
 import pytest
+from support.harness.notices import texts
 from support.operators.checking import answers, new
 
 from clusterproof.errors import SpecError
@@ -107,7 +108,7 @@ def test_daemon_that_counts_says_what_to_write(kopf_system):
 
     assert 'ignore=["rounds"]' in answers(kopf_system(source, [new()], faults={}))["same-end"].reason
     assert answers(kopf_system(source, [new()], faults={}, ignore=["rounds"])) == {}
-    assert "these handlers are left out: count" in kopf_system(source, [new()], without=["count"]).assumptions
+    assert "these handlers are left out: count" in texts(kopf_system(source, [new()], without=["count"]).assumptions)
 
 
 @pytest.mark.parametrize(

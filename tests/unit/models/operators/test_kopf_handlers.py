@@ -1,13 +1,14 @@
 """Operators on kopf: retries, timers, memos, indices and startup handlers go through kopf's own logic."""
 
 import pytest
+from support.harness.notices import texts
 from support.operators.checking import answers, happened, new
 
 from clusterproof import SpecError
-from clusterproof.assumption_kinds import SpecificAssumption
 from clusterproof.checker.testing import PropertyFailed, assert_fixed
 from clusterproof.models.operators.history import operator_model
 from clusterproof.models.operators.oracle.oracle import Oracle
+from clusterproof.notices import Place, as_notices, texts_at
 from clusterproof.operators import delete, edit, wait
 
 pytestmark = pytest.mark.slow
@@ -158,7 +159,7 @@ def test_finalizer_survives_a_lost_reply(kopf_system):
     system = kopf_system(CORRECT["create, update, resume and delete"], [new()], faults={"lose-reply": 1})
 
     assert answers(system) == {}
-    assert any("adds its finalizer" in each for each in system.assumptions)
+    assert any("adds its finalizer" in each for each in texts(system.assumptions))
 
 
 def test_timer_without_an_interval_repairs_nothing(kopf_system):
@@ -190,7 +191,7 @@ def test_error_without_any_fault_is_on_the_first_screen(kopf_system):
             except Exception:
                 logger.exception("failed")
     """
-    shown = [each for each in kopf_system(source, [new()]).assumptions if isinstance(each, SpecificAssumption)]
+    shown = texts_at(as_notices(kopf_system(source, [new()]).assumptions), Place.ASSUMED)
 
     assert "typo raises KeyError: 'szie' at operator.py:" in shown[0]
     assert "it logs ZeroDivisionError" in shown[1]
@@ -269,7 +270,7 @@ def test_operator_that_starts_kopf_itself(kopf_system):
     system = kopf_system(source, [new()])
 
     assert answers(system) == {}
-    assert any("makes ConfigMap/a-b" in each for each in system.assumptions)
+    assert any("makes ConfigMap/a-b" in each for each in texts(system.assumptions))
     assert [*operator_model(system).operator.tasks] == ["sweep"]
 
 
@@ -321,7 +322,7 @@ def test_kind_that_the_operator_lists_first_is_made_up(kopf_system):
     system = kopf_system(source, [new()])
 
     assert answers(system) == {}
-    assert any("makes Route/x" in each for each in system.assumptions)
+    assert any("makes Route/x" in each for each in texts(system.assumptions))
 
 
 def test_steps_stored_with_one_worker_stay_possible(kopf_system):
@@ -456,7 +457,7 @@ def test_operator_defines_its_kinds(kopf_system):
             api.post(version=body["apiVersion"], namespace="default", url="monitors", json=body).raise_for_status()
     """
     system = kopf_system(source, [new()], faults={})
-    assumed = "\n".join(system.assumptions)
+    assumed = "\n".join(texts(system.assumptions))
 
     assert answers(system) == {}
     assert "does not set spec.size" in assumed

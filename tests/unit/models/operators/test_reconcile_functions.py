@@ -14,6 +14,7 @@ from datetime import UTC, datetime
 import pytest
 import requests
 from kubernetes import client
+from support.harness.notices import texts
 from support.operators.checking import Thing, answers, happened, new, system_of
 
 from clusterproof import Bounds, SpecError
@@ -301,7 +302,7 @@ def test_ignored_things_are_not_judged():
     system = system_of(for_things(forgets_the_owner), [new(), delete("Thing/x")], ignore=["ConfigMap"])
 
     assert answers(system) == {}
-    assert "ignored: ConfigMap" in system.assumptions
+    assert "ignored: ConfigMap" in texts(system.assumptions)
 
 
 @pytest.mark.slow

@@ -4,6 +4,7 @@ import re
 import textwrap
 
 import pytest
+from support.harness.notices import texts
 from support.operators.checking import answers, happened, new, system_of, visible_answers
 
 from clusterproof import SpecError
@@ -64,7 +65,7 @@ def test_printed_line_gives_a_verdict(system, statement):
 
     assert re.match(r"tool.py:\d+ ", reason)
     assert visible_answers(replaced) == {}
-    assert any("makes ConfigMap/x" in each for each in replaced.assumptions)
+    assert any("makes ConfigMap/x" in each for each in texts(replaced.assumptions))
 
 
 @pytest.mark.slow
@@ -106,7 +107,7 @@ def test_one_line_replaces_a_whole_service(system, statements):
     replaced = system(source, **pasted(answers(system(source))["same-end"].reason))
 
     assert visible_answers(replaced) == {}
-    assert any("makes ConfigMap/x" in each for each in replaced.assumptions)
+    assert any("makes ConfigMap/x" in each for each in texts(replaced.assumptions))
 
 
 def test_servers_and_thread_pools_need_no_stand_in(system):
@@ -222,7 +223,7 @@ def test_verdict_names_the_branch_that_anything_hides(system):
             api.find("Thing", name)
             assert has_bucket()
     """
-    assumptions = system(source, outside={"has_bucket": "anything"}).assumptions
+    assumptions = texts(system(source, outside={"has_bucket": "anything"}).assumptions)
 
     assert any("one branch" in each and "has_bucket" in each for each in assumptions)
 

@@ -5,6 +5,7 @@ import textwrap
 
 import pytest
 from support.harness.effort import only_if_full
+from support.harness.notices import texts
 from support.operators.checking import answers, happened, new, system_of, visible_answers
 
 from clusterproof.checker.check import check_system
@@ -165,7 +166,7 @@ def test_guesses_lead_to_the_work(system, condition, otherwise):
     made = system(body)
 
     assert "ConfigMap/a-" in happened(made, "same-end")
-    assert any("are guesses" in each for each in made.assumptions)
+    assert any("are guesses" in each for each in texts(made.assumptions))
 
 
 @pytest.mark.parametrize(

@@ -10,7 +10,6 @@ from typing import Any
 
 import attrs
 
-from clusterproof.assumption_kinds import ShortForm, SpecificAssumption
 from clusterproof.checker.k8s.cluster.facts.dependencies.discovery import Dependencies, find_dependencies
 from clusterproof.checker.k8s.cluster.facts.dependencies.modelled import (
     is_always_followed,
@@ -24,6 +23,7 @@ from clusterproof.checker.request.request import RECOVERY, Request
 from clusterproof.models.kubernetes import api
 from clusterproof.models.kubernetes.api.needs import API_SERVER
 from clusterproof.models.kubernetes.setup.workloads import full_name
+from clusterproof.notices import Notice, ShortForm
 
 SETTING = "dependencies"
 LOSE_ALL_PODS = "lose-all-pods"
@@ -57,7 +57,7 @@ def with_dependencies(inputs: Inputs, request: Request) -> Inputs:
         if LOSE_ALL_PODS in request.faults:
             advice += " Circular dependencies are always checked after a loss of all pods."
         lines = [
-            SpecificAssumption(
+            Notice(
                 f"The startup and probe dependencies of {name} are assumed to be met. {advice}",
                 ShortForm(f"the dependencies of {{names}} are met (--set {SETTING}=on)", (name,)),
             )
@@ -66,12 +66,12 @@ def with_dependencies(inputs: Inputs, request: Request) -> Inputs:
         if request.is_on(RECOVERY):  # each need is either proved, or a limit of its cells
             lines = []
         if request.is_on(RECOVERY) or found.needs_lock or any(service == API_SERVER for _, service in found.declared):
-            lines += map(SpecificAssumption, found.warnings)
+            lines += map(Notice, found.warnings)
         applied = tuple(with_always_followed_needs(each, found) for each in inputs.applied)
         return attrs.evolve(inputs, applied=applied, assumed=(*inputs.assumed, *lines))
-    assumed = [
+    assumed: list[str | Notice] = [
         "a Service is unavailable to all its clients at once, and only while it answers no connection at all",
-        *map(SpecificAssumption, found.warnings),
+        *map(Notice, found.warnings),
     ]
     if request.settings.get("start") != "apply":
         assumed.append("all dependencies were met during the first deployment; to check that, too, add --start apply")

@@ -8,8 +8,8 @@ from support.kubernetes import builder, dumps
 from support.kubernetes.builder import app, ingress, thing, with_metadata, workload
 from support.kubernetes.plans import subject_of
 
-from clusterproof.assumption_kinds import DetailLine, SpecificAssumption
 from clusterproof.checker.testing.building import source_of
+from clusterproof.notices import OF_READING, Place
 from clusterproof.testing import check, system_from
 
 CRASH = "container-crash"
@@ -19,8 +19,8 @@ WITH_SECRET = workload(container=builder.requests(cpu=1) | {"envFrom": [{"secret
 def assumed_names(*objects):
     """Return the names in the short forms of a result, after a trip to another process."""
     result = check(system_from(manifests=[*objects], events=CRASH))
-    lines = pickle.loads(pickle.dumps(result.assumptions))
-    shown = (each for each in lines if isinstance(each, SpecificAssumption) and not isinstance(each, DetailLine))
+    lines = pickle.loads(pickle.dumps(result.notices))
+    shown = (each for each in lines if each.place is Place.ASSUMED)
     return {name for each in shown if each.short for name in each.short.names}
 
 
@@ -75,8 +75,8 @@ def test_only_missing_input_is_a_warning(tmp_path: Path, text, warnings):
     (tmp_path / "other.yaml").write_text(text)
     source = source_of(system_from(manifests=str(tmp_path), events=CRASH))
     subject = source.subject(source.preparation())
-    assert len(subject.file_warnings) == warnings
-    assert sum("other.yaml" in each.text for each in subject.notices) == 1 - warnings
+    assert len(subject.told(Place.WARNING)) == warnings
+    assert sum("other.yaml" in each for each in subject.told(*OF_READING)) == 1 - warnings
 
 
 @pytest.mark.parametrize(
@@ -97,9 +97,9 @@ def test_only_missing_input_is_a_warning(tmp_path: Path, text, warnings):
 def test_what_might_change_a_verdict_is_doubtful(harmless, doubtful):
     """An ignored field or kind is doubtful unless it is known to be harmless."""
     subject = subject_of(workload(), harmless, events=CRASH)
-    assert subject.warnings
-    assert not subject.doubtful
-    assert len(subject_of(workload(), doubtful, events=CRASH).doubtful) == 1
+    assert subject.told(Place.HARMLESS)
+    assert not subject.told(Place.DOUBTFUL)
+    assert len(subject_of(workload(), doubtful, events=CRASH).told(Place.DOUBTFUL)) == 1
 
 
 def test_a_stored_object_is_not_called_refused():
@@ -108,7 +108,7 @@ def test_a_stored_object_is_not_called_refused():
     for written in (service, *stored(service)):
         assert [each.code for each in subject_of(workload(), written, events=CRASH).mistakes] == ["doubtful-value"]
     dump = subject_of(*stored(workload(), service), events=CRASH)
-    assert (dump.mistakes, dump.file_warnings) == ((), ())
+    assert (dump.mistakes, dump.told(Place.WARNING)) == ((), [])
 
 
 @pytest.mark.parametrize(
@@ -120,7 +120,7 @@ def test_warnings_of_a_dump_are_for_authors(event, for_authors):
     dump = subject_of(*stored(*objects), events=event)
     assert {each.code for each in dump.mistakes} == {"wrong-selector", "idle-budget", "missing-backend"}
     assert {each.code for each in dump.mistakes if each.is_for_authors} == for_authors
-    assert not dump.file_warnings
+    assert not dump.told(Place.WARNING)
     assert not any(each.is_for_authors for each in subject_of(*objects, events=event).mistakes)
 
 
@@ -131,12 +131,12 @@ def test_an_unknown_part_hides_no_dead_route(other):
     """A route without its Service is a warning beside an unknown object or an unread chart."""
     subject = subject_of(app(), ingress("relay"), other, events=CRASH)
     assert [(each.code, each.consequence.value) for each in subject.mistakes] == [("missing-backend", "warns")]
-    assert not subject.file_warnings
+    assert not subject.told(Place.WARNING)
     assert not subject_of(app(), ingress(), other, events=CRASH).mistakes
 
 
 def test_the_service_of_an_unread_chart_is_assumed():
     """A route to a Service that is named after an unread chart gives only a notice."""
     subject = subject_of(app(), ingress("db-ui"), thing("HelmChart", "db", "helm.cattle.io/v1"), events=CRASH)
-    assert (subject.mistakes, subject.file_warnings) == ((), ())
-    assert [each.short.names for each in subject.notices] == [("Service/db-ui",)]
+    assert (subject.mistakes, subject.told(Place.WARNING)) == ((), [])
+    assert [each.short.names for each in subject.notices if each.short] == [("Service/db-ui",)]

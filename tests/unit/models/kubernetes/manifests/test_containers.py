@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 import pytest
+from support.harness.notices import texts
 
 from clusterproof.models.kubernetes.api import (
     ConfigMapKeyRef,
@@ -200,4 +201,4 @@ def test_a_command_may_go_on_after_its_sleep(load, deployment):
     read = load(deployment(container=hook))
 
     assert read.deployments[0].template.spec.containers[0].pre_stop_sleep_seconds == 15
-    assert "is assumed to end after 15 s, after its sleep" in read.not_modelled[0]
+    assert "is assumed to end after 15 s, after its sleep" in texts(read.not_modelled)[0]

@@ -44,7 +44,7 @@ def test_a_secret_that_something_fills_has_the_needed_keys(load, deployment, obj
     manifests = load(f"{deployment(container=READS_TOKEN)}---\n{objects}")
 
     assert "token" in manifests.secrets[0].keys
-    assert manifests.warnings[0].endswith(f"Secret/login lacks token; {writer} is assumed to fill it in.")
+    assert str(manifests.warnings[0]).endswith(f"Secret/login lacks token; {writer} is assumed to fill it in.")
 
 
 @pytest.mark.parametrize(

@@ -5,6 +5,7 @@ from __future__ import annotations
 from pathlib import Path
 
 import pytest
+from support.harness.notices import texts
 
 from clusterproof.models.kubernetes.manifests import ManifestError, load_manifests
 
@@ -50,7 +51,7 @@ def test_settings_of_tools_are_skipped(tmp_path, text):
     read = load_manifests([write(tmp_path, web_yaml=WEB, other_yaml=text)])
 
     assert len(read.services) == 1
-    assert read.warnings == (f"skipped {tmp_path}/other.yaml: not a manifest.",)
+    assert texts(read.warnings) == (f"skipped {tmp_path}/other.yaml: not a manifest.",)
 
 
 def test_one_warning_covers_all_skipped_files(tmp_path):
@@ -58,7 +59,7 @@ def test_one_warning_covers_all_skipped_files(tmp_path):
     read = load_manifests([write(tmp_path, web_yaml=WEB, **{f"v{n}_json": "{}" for n in range(5)})])
 
     names = ", ".join(f"{tmp_path}/v{n}.json" for n in range(3))
-    assert read.warnings == (f"skipped {names} and 2 more: not a manifest.",)
+    assert texts(read.warnings) == (f"skipped {names} and 2 more: not a manifest.",)
 
 
 def test_check_files_need_no_warning(tmp_path):
@@ -150,7 +151,7 @@ def test_installed_packages_are_not_searched(tmp_path):
 
     assert load_manifests([folder]).warnings[0].endswith(": not searched.")
     write(folder, web_yaml=WEB)
-    assert load_manifests([folder]).warnings == (f"skipped {folder}/values.yaml: not a manifest.",)
+    assert texts(load_manifests([folder]).warnings) == (f"skipped {folder}/values.yaml: not a manifest.",)
     (folder / "web.yaml").unlink()
     (folder / "values.yaml").unlink()
     assert "besides those in" in refused(folder)

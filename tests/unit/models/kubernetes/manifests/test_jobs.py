@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 import pytest
+from support.harness.notices import texts
 from support.kubernetes import builder
 
 from clusterproof.models.kubernetes.api.jobs import PodFailurePolicyRule, SuccessPolicyRule
@@ -69,7 +70,7 @@ def test_a_job_of_another_controller_is_noted(load):
     """A Job with managedBy is treated like others, and the field is listed as not modelled."""
     manifests = load(job("managedBy: example.com/other"))
 
-    assert ["managedBy" in line for line in manifests.not_modelled] == [True]
+    assert ["managedBy" in line for line in texts(manifests.not_modelled)] == [True]
 
 
 @pytest.mark.parametrize(

@@ -12,6 +12,7 @@ import pytest
 import yaml
 from hypothesis import given
 from hypothesis import strategies as st
+from support.harness.notices import texts
 from support.kubernetes.texts import load_document_texts
 
 from clusterproof.models.kubernetes import builtin
@@ -269,7 +270,7 @@ def test_a_kind_configuration_is_only_noted():
     manifests = load_manifests([builtin.path("hello-server")])
 
     assert len(manifests.deployments) == 1
-    assert [note.partition(": ")[2] for note in manifests.not_modelled] == [
+    assert [note.partition(": ")[2] for note in texts(manifests.not_modelled)] == [
         "the kind cluster configuration is not a manifest."
     ]
 

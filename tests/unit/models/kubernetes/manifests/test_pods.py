@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 import pytest
+from support.harness.notices import texts
 from support.kubernetes.builder import read, with_metadata, workload
 
 from clusterproof.models.kubernetes.api import (
@@ -199,7 +200,7 @@ def test_unknown_priority_classes_are_noted(load, deployment):
     manifests = load(deployment(pod="priorityClassName: high\npriority: 7"))
 
     assert manifests.deployments[0].template.spec.priority == 7
-    assert "PriorityClass/high is not in the manifests" in manifests.not_modelled[0]
+    assert "PriorityClass/high is not in the manifests" in texts(manifests.not_modelled)[0]
 
 
 def test_preferences_are_read(pod_of):
@@ -276,7 +277,7 @@ def test_restart_policies_of_single_containers_are_noted(load, deployment):
     manifests = load(deployment(container="restartPolicy: Never"))
 
     assert manifests.deployments[0].template.spec.containers[0].restart_policy is None
-    assert "containers[0].restartPolicy is not modelled" in manifests.not_modelled[0]
+    assert "containers[0].restartPolicy is not modelled" in texts(manifests.not_modelled)[0]
 
 
 @pytest.mark.parametrize(

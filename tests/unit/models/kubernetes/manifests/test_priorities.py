@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 import pytest
+from support.harness.notices import texts
 
 CLASS = "{{apiVersion: scheduling.k8s.io/v1, kind: PriorityClass, metadata: {{name: {}}}, {}}}\n---\n"
 POD = "{{apiVersion: v1, kind: Pod, metadata: {{name: a}}, spec: {{containers: [{{name: c, image: i}}]{}}}}}\n"
@@ -36,7 +37,7 @@ def test_a_class_that_is_not_there_is_named(load):
     read = load(POD.format(", priorityClassName: gone, priority: 7"))
 
     assert read.pods[0].spec.priority == 7
-    assert read.not_modelled == (
+    assert texts(read.not_modelled) == (
         "PriorityClass/gone is not in the manifests: its pods are assumed to have the priority that they state, or 0.",
     )
 

@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 import pytest
+from support.harness.notices import texts
 from support.kubernetes import builder
 
 from clusterproof.models.kubernetes.api import LabelSelector, Service, ServicePort
@@ -58,7 +59,7 @@ def test_what_a_service_is_asked_about_is_still_noted(load):
     """External addresses allow a traffic policy, and are also listed as not modelled."""
     manifests = load(service("{ports: [{port: 80}], externalTrafficPolicy: Local, externalIPs: [192.0.2.1]}"))
 
-    assert "Service/web spec.externalIPs is not modelled" in manifests.not_modelled[0]
+    assert "Service/web spec.externalIPs is not modelled" in texts(manifests.not_modelled)[0]
 
 
 def test_headless_and_external_services_need_no_ports(load):
@@ -174,7 +175,7 @@ def test_config_maps_are_read(load):
     )
 
     assert manifests.config_maps[0].data == {"A": "1", "5": "x", "B": ""}
-    assert "ConfigMap/c binaryData is not modelled" in manifests.not_modelled[0]
+    assert "ConfigMap/c binaryData is not modelled" in texts(manifests.not_modelled)[0]
 
 
 @pytest.mark.parametrize(

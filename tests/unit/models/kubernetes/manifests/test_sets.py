@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 import pytest
+from support.harness.notices import texts
 
 from clusterproof.models.kubernetes.api import LabelSelector
 
@@ -54,7 +55,7 @@ def test_what_a_stateful_set_says_is_read(load, stateful_set):
     assert (read.partition, read.max_unavailable) == (2, "50%")
     assert (read.min_ready_seconds, read.revision_history_limit) == (5, 2)
     assert [each.metadata.name for each in read.volume_claim_templates] == ["data"]
-    noted = [line.partition("StatefulSet/web ")[2] for line in manifests.not_modelled]
+    noted = [line.partition("StatefulSet/web ")[2] for line in texts(manifests.not_modelled)]
     assert noted == [
         "spec.persistentVolumeClaimRetentionPolicy is not modelled, because claims are assumed to stay.",
     ]

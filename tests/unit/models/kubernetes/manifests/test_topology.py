@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 import pytest
+from support.harness.notices import texts
 
 from clusterproof.checker.cli import main
 from clusterproof.models.kubernetes import builtin
@@ -143,7 +144,7 @@ def test_unmodelled_settings_are_noted(topology):
     """Settings of kind that the model does not have are listed with their lines."""
     read = topology("networking: {ipFamily: ipv6}\nnodes: [{role: control-plane, extraMounts: [{hostPath: /a}]}]\n")
 
-    assert [note.partition("kind.yaml:")[2] for note in read.not_modelled] == [
+    assert [note.partition("kind.yaml:")[2] for note in texts(read.not_modelled)] == [
         "3: Cluster networking is not modelled.",
         "4: Cluster nodes[0].extraMounts is not modelled.",
     ]

@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 import pytest
+from support.harness.notices import texts
 
 from clusterproof.models.kubernetes.api import (
     Deployment,
@@ -188,7 +189,7 @@ def test_unmodelled_fields_are_noted(load, deployment, tmp_path):
     """A field of Kubernetes that the model does not have is listed with its place, unless it has no effect."""
     manifests = load(deployment(container="command: [run]\nsecurityContext: {}\ntty: null", pod="dnsPolicy: Default"))
 
-    assert manifests.not_modelled == (
+    assert texts(manifests.not_modelled) == (
         f"{tmp_path}/web.yaml:14: Deployment/web spec.template.spec.dnsPolicy is not modelled.",
         f"{tmp_path}/web.yaml:18: Deployment/web spec.template.spec.containers[0].command is not modelled.",
     )
