@@ -10,6 +10,7 @@ import attrs
 
 from clusterproof.checker.cli.invocation import Invocation
 from clusterproof.checker.cli.skipped_specifications import skipped_report
+from clusterproof.checker.explore.options import ExploreOptions
 from clusterproof.checker.k8s.drill.simulate.parallel import Runner
 from clusterproof.checker.k8s.overlaps.report.files import write_traces
 from clusterproof.checker.k8s.overlaps.report.whole import Presentation, joined_reports, overlaps_report
@@ -24,11 +25,10 @@ from clusterproof.checker.reports.terminal.progress import ProgressLine
 from clusterproof.checker.request.command_lines import repeating_command
 from clusterproof.checker.request.omissions import unread_count
 from clusterproof.checker.request.request import Request
-from clusterproof.checker.running.one_search import OneSearch
 
 
 def searched_overlaps(
-    asked: Request, request: Request, search: OneSearch, call: Invocation, properties: Report | None
+    asked: Request, request: Request, search: ExploreOptions, call: Invocation, properties: Report | None
 ) -> Report:
     """Search, and write the files of `--out`. properties: the report for those that the user has named."""
     assert search.bounds.seconds is not None
@@ -42,7 +42,7 @@ def searched_overlaps(
             seed=search.seed or 0,
             runner=Runner(cores=search.workers, progress=progress.tasks, interrupted=is_interrupted),
             examples=search.examples or EXAMPLES,
-            proves_fixes=call.options.try_fixes != "off",
+            proves_fixes=search.tries_fixes,
         )
         result = plan.run(effort)
     others = [*inputs_of(request), *map(Path, [*outputs.baseline, *destinations_of(outputs).values()])]

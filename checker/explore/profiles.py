@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import secrets
 from collections.abc import Mapping
 
 from clusterproof.data_classes import frozen
@@ -37,3 +38,8 @@ def profile_named(name: str) -> Profile:
     if name not in PROFILES:
         raise SpecError(f"there is no profile {name!r}.\n  write one of {', '.join(PROFILES)}")
     return PROFILES[name]
+
+
+def new_seed() -> int:
+    """A seed for a search that has none."""
+    return secrets.randbelow(2**32)

@@ -4,11 +4,11 @@ from __future__ import annotations
 
 from collections.abc import Callable
 
+from clusterproof.checker.explore.options import ExploreOptions
 from clusterproof.checker.reports.conclusion.expected import ExpectedFindings
 from clusterproof.checker.reports.terminal.progress import ProgressLine
 from clusterproof.checker.request.subject import Subject
 from clusterproof.checker.results.result import CheckResult, has_interrupted_search
-from clusterproof.checker.running.one_search import OneSearch
 from clusterproof.checker.running.trials.fix_trials import AnyTrials, TryUpdate, with_trials
 from clusterproof.data_classes import define
 
@@ -18,7 +18,7 @@ class TimedSearch:
     """One random search of a subject, and the time that it has."""
 
     subject: Subject
-    search: OneSearch
+    search: ExploreOptions
     expected: ExpectedFindings
     progress: ProgressLine
     end: float

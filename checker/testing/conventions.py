@@ -6,20 +6,19 @@
 from __future__ import annotations
 
 import os
-import secrets
 import zlib
 
 from hypothesis import currently_in_test_context, settings
 from hypothesis.database import ExampleDatabase
 
-from clusterproof.checker.explore.profiles import profile_named
+from clusterproof.checker.explore.profiles import new_seed, profile_named
 from clusterproof.checker.render.escape import printable
 from clusterproof.checker.reports.terminal.scenario_lines import scenario_lines
 from clusterproof.checker.results.result import CheckResult
 from clusterproof.checker.testing.current_test import current_test
 from clusterproof.wording import counted
 
-_SEED_OF_EXAMPLES = secrets.randbelow(2**32)
+_SEED_OF_EXAMPLES = new_seed()
 """Hypothesis runs a failing example again, and calls the test flaky if it then passes."""
 
 
@@ -38,7 +37,7 @@ def default_seed(profile: str) -> int:
         return int(given) % 2**32 if given.isdecimal() else zlib.crc32(ascii(given).encode())
     if (fixed := profile_named(profile).seed) is not None:
         return fixed
-    return _SEED_OF_EXAMPLES if currently_in_test_context() else secrets.randbelow(2**32)
+    return _SEED_OF_EXAMPLES if currently_in_test_context() else new_seed()
 
 
 def default_database() -> ExampleDatabase | None:

@@ -23,7 +23,7 @@ from clusterproof.checker.testing.accepted import expected_in_tests
 from clusterproof.checker.testing.building import Source, source_of, system_of
 from clusterproof.checker.testing.environments import sources_in
 from clusterproof.checker.testing.stored_events import with_stored_events
-from clusterproof.system import Bounds, System
+from clusterproof.system import System
 
 _OF_THE_REQUEST = {"engine": "auto", "sliced": None, "symmetry": None, "reductions": True}
 
@@ -92,21 +92,21 @@ def explore_system(system: System[Any], **options: Any) -> CheckResult:
         workers: the number of cores to use.
         database: a Hypothesis database that keeps counterexamples, to try them first next time.
         stop_at_first: whether to stop at the first counterexample.
-        examples, steps, show, progress: see `explore_scopes`.
+        examples, steps, show, progress: see `ExploreOptions`.
 
     Raises:
         SpecError: for a wrong specification or an unknown name.
     """
     from clusterproof.checker import explore  # Hypothesis is slow to load
-    from clusterproof.checker.running.one_search import OneSearch
+    from clusterproof.checker.explore.options import ExploreOptions
     from clusterproof.checker.testing.in_tests import explore_source
 
     if (whole := source_of(system)) and whole.further:
         return _worst(whole, explore_system, options)
     if (source := _source_with_events(system, options)) is None:
         return _with_mistakes_of(system, explore.explore_system(system, **options))
-    properties, bounds = options.pop("properties", None), options.pop("bounds", None)
-    return _with_mistakes(*explore_source(source, properties, OneSearch(bounds=bounds or Bounds(), **options)))
+    properties = options.pop("properties", None)
+    return _with_mistakes(*explore_source(source, properties, ExploreOptions(**options)))
 
 
 def _with_mistakes_of(system: System[Any], result: CheckResult) -> CheckResult:

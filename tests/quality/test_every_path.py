@@ -14,9 +14,9 @@ from support.harness.effort import all_if_full
 from clusterproof import Bounds
 from clusterproof.checker.answering.checking import check_subject
 from clusterproof.checker.answering.exploring import explore_subject
+from clusterproof.checker.explore.options import ExploreOptions
 from clusterproof.checker.reports.terminal.progress import ProgressLine
 from clusterproof.checker.running.one_check import OneCheck
-from clusterproof.checker.running.one_search import OneSearch
 from clusterproof.checker.testing.building import source_of
 from clusterproof.properties.catalogue import CATALOGUE
 from clusterproof.properties.control_plane_loss import SURVIVE
@@ -61,9 +61,9 @@ def is_found(defect, path, folder):
     if path in (CHECK, CHECK_EVENTS):
         result = check_subject(source.subject(source.preparation()), progress, OneCheck(stop_at_first=True))
     else:
-        search = OneSearch(profile="ci", bounds=Bounds(seconds=SECONDS), seed=1, database=None, stop_at_first=True)
+        search = ExploreOptions(profile="ci", bounds=Bounds(seconds=SECONDS), seed=1, database=None, stop_at_first=True)
         subject = source.subject(attrs.evolve(source.preparation(), for_walks=True))
-        result = explore_subject(subject, attrs.evolve(search, examples=300), progress, tries_fixes=False)
+        result = explore_subject(subject, attrs.evolve(search, examples=300, tries_fixes=False), progress)
     return any(one.traces for one in result.properties if one.name in names)
 
 

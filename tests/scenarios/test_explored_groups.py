@@ -16,6 +16,7 @@ from clusterproof import Bounds
 from clusterproof.checker.answering.exploring import explore_subject
 from clusterproof.checker.answering.preparing import prepare_for_walks
 from clusterproof.checker.answering.reexecution import execute_again
+from clusterproof.checker.explore.options import ExploreOptions
 from clusterproof.checker.k8s.recovery import proving
 from clusterproof.checker.reports.terminal.progress import ProgressLine
 from clusterproof.checker.request.question import completed
@@ -26,7 +27,6 @@ from clusterproof.checker.results.trace import Trace
 from clusterproof.checker.results.verdict import Verdict
 from clusterproof.checker.running.groups import separate_groups
 from clusterproof.checker.running.groups.confirming import NOT_CONFIRMED, with_confirmation
-from clusterproof.checker.running.one_search import OneSearch
 
 pytestmark = [pytest.mark.slow, pytest.mark.usefixtures("in_empty_folder")]
 
@@ -44,7 +44,7 @@ def subject_of(*documents: str, budget: int = 1, **fields: Any) -> Subject:
 
 def explored(subject: Subject, examples: int, seconds: float = 3600) -> CheckResult:
     """Return the result of a search whose length does not depend on the machine."""
-    search = OneSearch(examples=examples, seed=1, bounds=Bounds(seconds=seconds), stops_after_finding=False)
+    search = ExploreOptions(examples=examples, seed=1, bounds=Bounds(seconds=seconds), stops_after_finding=False)
     return explore_subject(subject, search, ProgressLine())
 
 

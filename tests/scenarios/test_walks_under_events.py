@@ -25,6 +25,7 @@ from clusterproof import (
     require,
     weak,
 )
+from clusterproof.checker.explore.options import ExploreOptions
 from clusterproof.checker.k8s.recovery.scenarios import exploring, mixing, walking
 from clusterproof.checker.k8s.simulator.scenarios import Scenario
 from clusterproof.checker.reports.terminal.scenario_lines import scenario_lines
@@ -33,7 +34,6 @@ from clusterproof.checker.results.trial import Effect
 from clusterproof.checker.results.verdict import Verdict
 from clusterproof.checker.running import one_search
 from clusterproof.checker.running.one_check import OneCheck
-from clusterproof.checker.running.one_search import OneSearch
 from clusterproof.checker.testing.building import source_of
 from clusterproof.checker.testing.in_tests import check_source, explore_source
 from clusterproof.testing import (
@@ -84,7 +84,7 @@ def web(*components: Any, events: Any = OUTAGE, **options: Any) -> Any:
 
 def explored(system: Any, examples: int = 10, bounds: Bounds = NO_HURRY) -> Any:
     """Return the result of `explore`, even if it fails."""
-    return explore_source(source_of(system), None, OneSearch(bounds=bounds, examples=examples, seed=1))[0]
+    return explore_source(source_of(system), None, ExploreOptions(bounds=bounds, examples=examples, seed=1))[0]
 
 
 def refuted_cells(result: Any) -> set[tuple[str, str]]:
@@ -358,7 +358,7 @@ def test_the_search_goes_on_after_an_excused_walk(monkeypatch, tmp_path):
     with pytest.warns(SpecWarning, match="may have missed other failures"):
         explore(autoscaled(tmp_path, 6, cordoner(uncordons=False)), examples=10, bounds=NO_HURRY, seed=1, database=None)
 
-    assert len({each.kwargs["seed"] for each in searches.call_args_list if CONVERGE in each.kwargs["properties"]}) > 1
+    assert len({each.args[1].seed for each in searches.call_args_list if CONVERGE in each.args[2]}) > 1
 
 
 @pytest.mark.parametrize(("uncordons", "cells"), [(False, {(WEB, "combined")}), (True, set())])

@@ -48,6 +48,7 @@ from clusterproof import (
     weak,
 )
 from clusterproof.checker.explore import PROFILES, ScopeChoice, explore_scopes, explore_system
+from clusterproof.checker.explore.options import ExploreOptions
 from clusterproof.checker.explore.scopes import ScopeContexts
 from clusterproof.checker.results.verdict import Verdict
 from clusterproof.checker.search.walks.summaries import PythonWalks
@@ -360,11 +361,11 @@ def test_a_smaller_scope_is_preferred():
     this scope.
     """
     database = InMemoryExampleDatabase()
-    explore_scopes(scopes(3), database=database, **SHORT)
+    explore_scopes(scopes(3), ExploreOptions(database=database, **SHORT))
     (key,) = database.data
     (kept,) = [data.replace(b"{}", b'{"jobs": "3"}') for data in database.data[key]]
     database.data[key] = {kept}
-    result = explore_scopes(scopes(1, 3), database=database, stop_at_first=True, **SHORT)
+    result = explore_scopes(scopes(1, 3), ExploreOptions(database=database, stop_at_first=True, **SHORT))
 
     assert result.traces[0].run["drawn"] == {"jobs": "1"}
     assert steps(result.traces[0]) == ["worker[j0].start()", "FAULT crash()"]
@@ -374,7 +375,7 @@ def test_a_smaller_scope_is_preferred():
 @pytest.mark.slow
 def test_every_scope_is_drawn():
     """A few dozen walks include every scope."""
-    result = explore_scopes(scopes(1, 2, 3, judged=all_is_done), **{**SHORT, "examples": 30})
+    result = explore_scopes(scopes(1, 2, 3, judged=all_is_done), ExploreOptions(**{**SHORT, "examples": 30}))
 
     assert result.coverage.scopes == ("jobs=1", "jobs=2", "jobs=3")
 
