@@ -5,7 +5,6 @@ from __future__ import annotations
 import argparse
 from collections.abc import Sequence
 from contextlib import closing
-from pathlib import Path
 from typing import TYPE_CHECKING
 
 import attrs
@@ -17,7 +16,6 @@ from clusterproof.checker.answering.preparing import completed_for_command, prep
 from clusterproof.checker.answering.resolving import resolve
 from clusterproof.checker.cli.each_environment import NoRowError, Turn
 from clusterproof.checker.cli.ray_option import machines_at, ray_address_of
-from clusterproof.checker.cli.shared_options import cores_of, number_of
 from clusterproof.checker.interrupts import immediate_interrupts
 from clusterproof.checker.reports.check_report import check_report
 from clusterproof.checker.reports.conclusion.breakage import Breakage
@@ -34,8 +32,7 @@ from clusterproof.checker.request.targets import is_cluster
 from clusterproof.checker.results.cell import EventCell
 from clusterproof.checker.results.result import CheckResult
 from clusterproof.checker.results.verdict import FailOn
-from clusterproof.checker.running.one_check import OneCheck
-from clusterproof.checker.search.shared.checkpoints import Checkpoints
+from clusterproof.checker.search.shared.options import Options
 from clusterproof.data_classes import define, frozen
 
 if TYPE_CHECKING:
@@ -64,7 +61,7 @@ class _Prepared:
 class Prover:
     """Checks the environments of one command."""
 
-    check: OneCheck
+    check: Options
     comparison: Comparison | None = None
     found_rows: set[str] = attrs.Factory(set)
     """The names of `--workload` that some environment has had."""
@@ -147,7 +144,7 @@ def _rows_of(subject: Subject) -> set[str]:
 
 
 def _searched(
-    prepared: _Prepared, check: OneCheck, options: argparse.Namespace, address: str | None, progress: ProgressLine
+    prepared: _Prepared, check: Options, options: argparse.Namespace, address: str | None, progress: ProgressLine
 ) -> tuple[CheckResult, ExpectedFindings]:
     """The result with its fixes, and all findings that fail no run."""
     subject, expected, earlier = prepared.subject, prepared.expected, prepared.earlier
@@ -163,40 +160,14 @@ def _searched(
         known, uncompared = earlier.findings(result, check, progress)
         expected = attrs.evolve(expected, since=earlier.name, earlier=known, uncompared=uncompared)
         expected = attrs.evolve(expected, errors=earlier.same_errors(subject), mistakes=earlier.mistakes)
-    if options.try_fixes != "off" and subject.is_cluster and result.traces:
+    if check.try_fixes != "off" and subject.is_cluster and result.traces:
         from clusterproof.checker.answering.check_trials import Trials  # these load the catalogue of fixes
         from clusterproof.checker.running.trials.fix_trials import with_trials
 
-        is_short, old = options.try_fixes == "auto", earlier.subject if earlier else None
-        trials = Trials(first=result, subject=subject, check=check, progress=progress, is_short=is_short, earlier=old)
+        old = earlier.subject if earlier else None
+        trials = Trials(first=result, subject=subject, check=check, progress=progress, earlier=old)
         result = with_trials(trials, expected)
     return attrs.evolve(result, cells=(*result.cells, *prepared.unchanged)), expected
-
-
-def check_of(options: argparse.Namespace, asked: Request) -> OneCheck:
-    """How to search. Raises UsageError."""
-    return OneCheck(
-        stop_at_first=options.stop_at_first,
-        verify=0 if options.verify is None else number_of("states", "--verify", options.verify, 1000),
-        fingerprint_bits=int(options.fingerprint_bits),
-        workers=cores_of(options),
-        checkpoints=_checkpoints(options, asked),
-        orders=options.orders,
-        is_strict=options.strict,
-    )
-
-
-def _checkpoints(options: argparse.Namespace, asked: Request) -> Checkpoints | None:
-    """Where to save checkpoints, and whether to continue one."""
-    directory = options.resume or options.checkpoint
-    seconds = number_of("seconds", "--checkpoint-seconds", options.checkpoint_seconds, 60, least=0)
-    if directory is None:
-        return None
-    if options.resume and options.checkpoint not in (None, options.resume):
-        raise UsageError("--resume saves in its own folder; leave --checkpoint out")
-    if asked.engine == "reference":
-        raise UsageError("--checkpoint: the reference engine cannot save its progress; leave --engine out")
-    return Checkpoints(directory=Path(directory), every_seconds=float(seconds), resume=options.resume is not None)
 
 
 def part_of(options: argparse.Namespace) -> Part | None:

@@ -9,8 +9,8 @@ from clusterproof.checker.reports.terminal.progress import ProgressLine
 from clusterproof.checker.request.request import Request
 from clusterproof.checker.request.subject import Part, Preparation, Subject
 from clusterproof.checker.results.result import CheckResult
-from clusterproof.checker.running.one_check import OneCheck
 from clusterproof.checker.search.shared.machines import Machines
+from clusterproof.checker.search.shared.options import Options
 
 if TYPE_CHECKING:  # Hypothesis is slow to load
     from clusterproof.checker.explore import ScopeChoice
@@ -27,7 +27,7 @@ class Procedure(Protocol):
         """The subject with the searches that belong to one part of the check."""
 
     def checked(
-        self, subject: Subject, check: OneCheck, progress: ProgressLine, machines: Machines | None
+        self, subject: Subject, check: Options, progress: ProgressLine, machines: Machines | None
     ) -> CheckResult:
         """Search exhaustively, and return one verdict for each property and object."""
 

@@ -2,7 +2,6 @@
 
 from __future__ import annotations
 
-import inspect
 from collections.abc import Callable
 from functools import wraps
 from typing import Any
@@ -18,14 +17,12 @@ from clusterproof.checker.request.subject import Subject
 from clusterproof.checker.results import evidence
 from clusterproof.checker.results.result import CheckResult, PropertyResult
 from clusterproof.checker.results.verdict import Verdict, combined
-from clusterproof.checker.running.one_check import OneCheck
+from clusterproof.checker.search.shared.options import Options
 from clusterproof.checker.testing.accepted import expected_in_tests
 from clusterproof.checker.testing.building import Source, source_of, system_of
 from clusterproof.checker.testing.environments import sources_in
 from clusterproof.checker.testing.stored_events import with_stored_events
-from clusterproof.system import System
-
-_OF_THE_REQUEST = {"engine": "auto", "sliced": None, "symmetry": None, "reductions": True}
+from clusterproof.system import Bounds, System
 
 
 def _source_with_events(system: System[Any], options: dict[str, Any]) -> Source | None:
@@ -36,23 +33,22 @@ def _source_with_events(system: System[Any], options: dict[str, Any]) -> Source 
     return source if source and source.question(options.get("properties")).events else None
 
 
-def _also_for_events[**Arguments](search: Callable[Arguments, CheckResult]) -> Callable[Arguments, CheckResult]:
-    """The check of one system, extended to clusters with events, with the same arguments."""
+@wraps(complete.check_system)
+def check_system(system: System[Any], **options: Any) -> CheckResult:
+    """The check of one system, extended to clusters with events."""
+    if (whole := source_of(system)) and whole.further:
+        return _worst(whole, check_system, options)
+    if source := _source_with_events(system, options):
+        from clusterproof.checker.testing.in_tests import check_source  # Hypothesis is slow to load
 
-    @wraps(search)
-    def extended(system: System[Any], **options: Any) -> CheckResult:
-        if (whole := source_of(system)) and whole.further:
-            return _worst(whole, extended, options)
-        source = _source_with_events(system, options)
-        if source is None:
-            asked = cluster.request.budgets if (cluster := source_of(system)) else None
-            options["is_whole"] = False  # it is judged below, with the budgets of the request
-            result = complete.check_system(system, **options)
-            result = without_empty_proofs(result, system, asked, named=options.get("properties") or ())
-            return _with_mistakes_of(system, result)
-        return _checked(source, options)
-
-    return extended  # type: ignore[return-value]  # `wraps` gives it the signature
+        properties, bounds = options.pop("properties", None), options.pop("bounds", None)
+        options.pop("on_refuted", None)
+        return _with_mistakes(*check_source(source, properties, Options(bounds=bounds or Bounds(), **options)))
+    asked = whole.request.budgets if whole else None
+    options["is_whole"] = False  # it is judged below, with the budgets of the request
+    result = complete.check_system(system, **options)
+    result = without_empty_proofs(result, system, asked, named=options.get("properties") or ())
+    return _with_mistakes_of(system, result)
 
 
 def _worst(source: Source, search: Callable[..., CheckResult], options: dict[str, Any]) -> CheckResult:
@@ -67,18 +63,6 @@ def _worst(source: Source, search: Callable[..., CheckResult], options: dict[str
                 warnings = (*result.warnings, f"This is the result of the environment {block.name}.")
                 results.setdefault(result.verdict, attrs.evolve(result, warnings=warnings))
     return results[combined(results)]
-
-
-def _checked(source: Source, options: dict[str, Any]) -> CheckResult:
-    from clusterproof.checker.testing.in_tests import check_source  # Hypothesis is slow to load
-
-    inspect.signature(complete.check_system).bind(None, **options)  # a misspelt argument raises TypeError
-    check = OneCheck(**{name: options[name] for name in attrs.fields_dict(OneCheck) if name in options})
-    request = {name: options.get(name, default) for name, default in _OF_THE_REQUEST.items()}
-    return _with_mistakes(*check_source(source, options.get("properties"), options.get("bounds"), check, **request))
-
-
-check_system = _also_for_events(complete.check_system)
 
 
 def explore_system(system: System[Any], **options: Any) -> CheckResult:

@@ -20,7 +20,8 @@ from clusterproof.checker.request.subject import Preparation, Subject
 from clusterproof.checker.results.verdict import Verdict
 from clusterproof.checker.running.groups import separate_groups
 from clusterproof.checker.running.joined_properties import joined
-from clusterproof.checker.running.one_check import OneCheck, with_time_left
+from clusterproof.checker.running.one_check import check_one, with_time_left
+from clusterproof.checker.search.shared.options import Options
 from clusterproof.models.kubernetes.check_scope import Scope
 from clusterproof.models.kubernetes.setup.initial import shares
 
@@ -62,9 +63,9 @@ def subject_of(folder: Path, documents: list[str], event: str, workers: int, *, 
 
 def verdicts(subject: Subject) -> dict[tuple[str, str], Verdict | None]:
     """Return the verdict for each property and object."""
-    check = OneCheck()
+    check = Options()
     result = (
-        separate_groups.check_groups(subject, check)[0] if subject.groups else check.result(subject, lambda _: None)
+        separate_groups.check_groups(subject, check)[0] if subject.groups else check_one(subject, check, lambda _: None)
     )
     return {one.key: one.verdict for one in joined(result).properties}
 

@@ -14,7 +14,7 @@ from clusterproof import Bounds
 from clusterproof.checker.check.complete import check_system
 from clusterproof.checker.check.empty_proofs import is_unexercised
 from clusterproof.checker.results.verdict import Verdict
-from clusterproof.checker.running.one_check import OneCheck
+from clusterproof.checker.search.shared.options import Options
 from clusterproof.checker.testing.building import source_of
 from clusterproof.checker.testing.in_tests import check_source
 from clusterproof.testing import system_from
@@ -60,8 +60,7 @@ def clusters():
 
 def planned(arguments):
     """Return the result of the check that commands and tests run."""
-    options = {"engine": "auto", "sliced": None, "symmetry": None, "reductions": True}
-    return check_source(source_of(system_from(**arguments)), None, Bounds(), OneCheck(), **options)[0]
+    return check_source(source_of(system_from(**arguments)), None, Options())[0]
 
 
 def unreduced(arguments):

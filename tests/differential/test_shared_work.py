@@ -16,8 +16,8 @@ from clusterproof.checker.k8s.recovery.plan import EventPlan
 from clusterproof.checker.k8s.recovery.searches.event_search import EventResult, EventSearch
 from clusterproof.checker.request.subject import Preparation
 from clusterproof.checker.results.verdict import Verdict
-from clusterproof.checker.running.one_check import OneCheck
 from clusterproof.checker.search.engines import choice
+from clusterproof.checker.search.shared.options import Options
 from clusterproof.checker.testing.building import source_of
 from clusterproof.models.kubernetes.api.traffic import Backend, Sender, Traffic
 from clusterproof.models.kubernetes.check_scope import Scope
@@ -56,7 +56,7 @@ def searches_of(cluster: SmallCluster, starts: Sequence[str] = (), **options: ob
 def result_of(search: EventSearch, known: KnownModels, bounds: Bounds = BOUNDS) -> EventResult:
     """Return the cells, traces, states and audit of a search, without its seconds and its memory."""
     search = attrs.evolve(search, plan=attrs.evolve(search.plan, known_models=known))
-    found = search.run(OneCheck(), bounds, lambda _: None)
+    found = search.run(Options(), bounds, lambda _: None)
     explorations = tuple(attrs.evolve(each, seconds=0.0) for each in found.result.explorations)
     result = attrs.evolve(found.result, explorations=explorations, seconds=0.0, peak_mib=0)
     return attrs.evolve(found, result=result)

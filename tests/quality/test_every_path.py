@@ -16,7 +16,7 @@ from clusterproof.checker.answering.checking import check_subject
 from clusterproof.checker.answering.exploring import explore_subject
 from clusterproof.checker.explore.options import ExploreOptions
 from clusterproof.checker.reports.terminal.progress import ProgressLine
-from clusterproof.checker.running.one_check import OneCheck
+from clusterproof.checker.search.shared.options import Options
 from clusterproof.checker.testing.building import source_of
 from clusterproof.properties.catalogue import CATALOGUE
 from clusterproof.properties.control_plane_loss import SURVIVE
@@ -59,7 +59,7 @@ def is_found(defect, path, folder):
     source = source_of(defect.planted(system_from(**arguments, properties=sorted(names))))
     progress = ProgressLine(io.StringIO())
     if path in (CHECK, CHECK_EVENTS):
-        result = check_subject(source.subject(source.preparation()), progress, OneCheck(stop_at_first=True))
+        result = check_subject(source.subject(source.preparation()), progress, Options(stop_at_first=True))
     else:
         search = ExploreOptions(profile="ci", bounds=Bounds(seconds=SECONDS), seed=1, database=None, stop_at_first=True)
         subject = source.subject(attrs.evolve(source.preparation(), for_walks=True))

@@ -34,7 +34,6 @@ from support.kubernetes.event_pairs import PAIR_OF_EVENT, TOLERATES_ALL, edge
 from clusterproof.checker.cli import main
 from clusterproof.checker.results.stop_reason import seconds_bound
 from clusterproof.checker.running.groups.joined_groups import GroupResult, stopped
-from clusterproof.checker.running.one_check import OneCheck
 from clusterproof.checker.running.unexplored import unexplored
 from clusterproof.testing import PropertyFailed, check, explore, system_from
 
@@ -136,10 +135,10 @@ def test_a_broken_placement_blames_no_event(monkeypatch):
 def test_a_search_names_its_share_of_the_time(monkeypatch, objects, limit):
     """A check that ends long before its limit does not claim to have reached it."""
 
-    def late(_check, subject, _progress):
+    def late(subject, _options, _progress):
         return stopped(GroupResult.of(subject, unexplored(subject)), seconds_bound(7)).result
 
-    monkeypatch.setattr(OneCheck, "result", late)
+    monkeypatch.setattr("clusterproof.checker.k8s.recovery.searches.event_search.check_one", late)
     found = run_on("check --event rollout --event upgrade", *objects)
 
     assert f"The search stopped at its share of {limit}" in found.said

@@ -33,7 +33,7 @@ from clusterproof.checker.results.scenarios import Skipped
 from clusterproof.checker.results.trial import Effect
 from clusterproof.checker.results.verdict import Verdict
 from clusterproof.checker.running import one_search
-from clusterproof.checker.running.one_check import OneCheck
+from clusterproof.checker.search.shared.options import Options
 from clusterproof.checker.testing.building import source_of
 from clusterproof.checker.testing.in_tests import check_source, explore_source
 from clusterproof.testing import (
@@ -405,7 +405,7 @@ def test_no_autoscaler_helps_a_pod_that_fits(tmp_path):
 
 def checked(system: Any) -> Any:
     """Return the result of `check`, even if it fails."""
-    return check_source(source_of(system), None, None, OneCheck(), reductions=True)[0]
+    return check_source(source_of(system), None, Options())[0]
 
 
 def test_a_changed_kubelet_meets_a_crash_during_the_outage():

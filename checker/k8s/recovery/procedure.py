@@ -15,9 +15,9 @@ from clusterproof.checker.reports.terminal.progress import ProgressLine
 from clusterproof.checker.request.request import Request
 from clusterproof.checker.request.subject import Part, Preparation, Subject
 from clusterproof.checker.results.result import CheckResult
-from clusterproof.checker.running.one_check import OneCheck
 from clusterproof.checker.running.procedure import Procedure
 from clusterproof.checker.search.shared.machines import Machines
+from clusterproof.checker.search.shared.options import Options
 
 if TYPE_CHECKING:  # Hypothesis is slow to load
     from clusterproof.checker.explore import ScopeChoice
@@ -36,7 +36,7 @@ class EventProcedure(Procedure):
         return with_only_part(subject, part)
 
     def checked(
-        self, subject: Subject, check: OneCheck, progress: ProgressLine, machines: Machines | None
+        self, subject: Subject, check: Options, progress: ProgressLine, machines: Machines | None
     ) -> CheckResult:
         """Simulate each event, and then search every order."""
         from clusterproof.checker.k8s.recovery.proving import check_events  # a random search does not need the engines

@@ -51,10 +51,10 @@ from clusterproof.checker.running.groups.joined_groups import combined_results, 
 from clusterproof.checker.running.groups.scheduler import Scheduler
 from clusterproof.checker.running.groups.separate_groups import OWN_TIMERS
 from clusterproof.checker.running.joined_properties import joined, with_time_limit
-from clusterproof.checker.running.one_check import OneCheck
 from clusterproof.checker.search.processes.tasks import Processes, processes_for
 from clusterproof.checker.search.shared.machines import Machines
 from clusterproof.checker.search.shared.memory import collect_garbage
+from clusterproof.checker.search.shared.options import Options
 from clusterproof.checker.search.shared.time_left import GroupTime, TimeLeft
 from clusterproof.data_classes import define
 from clusterproof.deadlines import Overdue
@@ -70,7 +70,7 @@ GROUPS_PER_PROCESS = 4
 
 
 def check_events(
-    subject: Subject, check: OneCheck, progress: ProgressLine, machines: Machines | None = None
+    subject: Subject, check: Options, progress: ProgressLine, machines: Machines | None = None
 ) -> CheckResult:
     """One verdict for each property and object, which is the most serious of all events, and the cells."""
     plan, bounds = EventPlan.of(subject), bounds_of_check(subject.request, subject.system.bounds)
@@ -187,7 +187,8 @@ class _Simulations:
     def of(self, plan: EventPlan) -> list[EventSearch]:
         """The searches of all groups."""
         groups, found = plan.searched, dict[WorkloadGroup, list[EventSearch]]()
-        self._times |= {group: GroupTime(self.scheduler.check.more_seconds(plan.request)) for group in groups}
+        more_seconds = self.scheduler.check.seconds_after_refutation(plan.request.more_seconds)
+        self._times |= {group: GroupTime(more_seconds) for group in groups}
 
         def show() -> None:
             self.progress.tasks("simulations", len(found), len(groups))

@@ -11,9 +11,9 @@ import attrs
 from clusterproof.checker import work_clock
 from clusterproof.checker.results.stop_reason import FIRST_REFUTATION, StoppedBy, StopReason
 from clusterproof.checker.running.groups.joined_groups import GroupResult
-from clusterproof.checker.running.one_check import OneCheck
 from clusterproof.checker.search.shared.batches import Allowance
 from clusterproof.checker.search.shared.machines import Machines, Share, ShowProgress
+from clusterproof.checker.search.shared.options import Options
 from clusterproof.checker.search.shared.parallel import ParallelSearches
 from clusterproof.checker.search.shared.search_options import LongSearch, Progress
 from clusterproof.checker.search.shared.time_left import GroupTime, TimeLeft
@@ -27,7 +27,7 @@ LONG_SECONDS = 10.0
 class Search[Result: GroupResult](Protocol):
     """One entry of the list. It builds its system only when it runs, and can be sent to another process."""
 
-    def run(self, check: OneCheck, bounds: Bounds, progress: ShowProgress) -> Result:
+    def run(self, check: Options, bounds: Bounds, progress: ShowProgress) -> Result:
         """Build the system and search it."""
 
     def skipped(self, reason: StopReason) -> Result:
@@ -41,7 +41,7 @@ class Search[Result: GroupResult](Protocol):
 class Scheduler:
     """The options and the limits that all searches of a check share."""
 
-    check: OneCheck
+    check: Options
     bounds: Bounds
     limit: TimeLeft
     progress: ShowProgress
@@ -79,8 +79,7 @@ class Scheduler:
 
     def quiet(self) -> Self:
         """The scheduler for searches whose counterexamples are no findings, and so end nothing."""
-        check = attrs.evolve(self.check.tentative(), stop_at_first=False, expects_findings=True)
-        return attrs.evolve(self, check=check)
+        return attrs.evolve(self, check=self.check.expecting_findings())
 
     def _needs_more_time(self, found: GroupResult) -> bool:
         return found.is_stopped_by(StoppedBy.SECONDS) and (self.check.expects_findings or not found.refuted)
@@ -120,7 +119,7 @@ def _with_limit_of_group[Result: GroupResult](found: Result, allowance: Allowanc
 
 
 def _run[Result: GroupResult](
-    searches: Sequence[Search[Result]], numbers: Sequence[int], check: OneCheck, share: Share, progress: ShowProgress
+    searches: Sequence[Search[Result]], numbers: Sequence[int], check: Options, share: Share, progress: ShowProgress
 ) -> Result:
     number, started = numbers[share.number], work_clock.now()
 

@@ -77,8 +77,8 @@ def verify_engine(
         stop_at_first=False,
         more_seconds=math.inf,
         progress=None,
-        verify=False,
-        checkpoints=None,
+        calls_twice=False,
+        saves_in=None,
         symmetry=False,
     )
     instances = [*property_instances, PropertyInstance(prop=RUN)]
@@ -138,7 +138,7 @@ class _Comparison:
     def _reference(
         self, compiled: Compiled, property_instances: Sequence[PropertyInstance], options: Options
     ) -> EngineRun:
-        return run_reference(compiled, property_instances, attrs.evolve(options, memo=False, verify=True))
+        return run_reference(compiled, property_instances, attrs.evolve(options, memo=False, calls_twice=True))
 
     def _to_depth(self, depth: int) -> Options:
         least = depth if self.options.bounds.depth is None else min(depth, self.options.bounds.depth)

@@ -17,8 +17,9 @@ from clusterproof.checker.results.verdict import Verdict
 from clusterproof.checker.running.groups.joined_groups import GroupResult
 from clusterproof.checker.running.groups.scheduler import Scheduler
 from clusterproof.checker.running.joined_properties import joined
-from clusterproof.checker.running.one_check import OneCheck, with_time_left
+from clusterproof.checker.running.one_check import check_one, with_time_left
 from clusterproof.checker.search.shared.machines import ShowProgress
+from clusterproof.checker.search.shared.options import Options
 from clusterproof.checker.search.shared.time_left import TimeLeft
 from clusterproof.data_classes import define, frozen
 from clusterproof.limits import Limit
@@ -67,14 +68,14 @@ class _ServerSearch:
     has_uncordon: bool
     is_optional: bool
 
-    def run(self, check: OneCheck, bounds: Bounds, progress: ShowProgress) -> _ServerResult:
+    def run(self, check: Options, bounds: Bounds, progress: ShowProgress) -> _ServerResult:
         request = self.plan.request_for(self.server, [self.question] if self.question else [])
         bounds = with_allowance(bounds) if self.is_optional else bounds
         preparation = Preparation(bounds=bounds, known_models=self.plan.known_models)
         subject = with_time_left(self.plan.subject_for(request, preparation), bounds, preparation)
         system = subject.system if self.has_uncordon else one_way_needs.without_uncordon(subject.system)
         system = one_way_needs.with_delays(system, self.delays | self.server.room_delay(self.question))
-        result = joined(check.result(attrs.evolve(subject, system=system), progress))
+        result = joined(check_one(attrs.evolve(subject, system=system), check, progress))
         found = _ServerResult.of(subject, with_audit(result, system, system.bounds, len(self.plan.groups)))
         if {one.verdict for one in found.result.properties} - {None} != {Verdict.PROVED}:
             return attrs.evolve(found, is_interrupted=found.is_stopped_by(StoppedBy.USER))

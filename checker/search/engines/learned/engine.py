@@ -58,7 +58,7 @@ LARGE_STATES = 20_000
 
 def run(compiled: Compiled, properties: Instances, options: Options) -> EngineRun:
     """Search a compiled system, and check the properties."""
-    unmerged = needs_every_state(compiled, properties) or not (options.symmetry and options.reductions)
+    unmerged = needs_every_state(compiled, properties) or options.symmetry is False or not options.reductions
     if options.merge_at_once and compiled.system.symmetric and not unmerged:
         return _Rounds(compiled, tuple(properties), options).run()
     # Split sets cannot be merged, but mostly save more time than merging does.
@@ -153,7 +153,7 @@ class _Rounds:
     def _find_near_loops(self, pending: Instances) -> None:
         """Refute what the first states without merging can, because a search looks for loops only when it ends."""
         suspected = [instance for instance in pending if instance in self.unmerged]
-        if not suspected or self.runs[-1].states <= LARGE_STATES or self.options.checkpoints is not None:
+        if not suspected or self.runs[-1].states <= LARGE_STATES or self.options.saves_in is not None:
             return
         near = self._remaining().with_at_most(self.runs[-1].states)  # at most as much again
         near = attrs.evolve(near, states_if_near=0, find_ends=False, between_levels=lambda *_: None)

@@ -32,7 +32,7 @@ from clusterproof.runtime.instances import PropertyInstance
 
 def run(compiled: Compiled, properties: Sequence[PropertyInstance], options: Options) -> EngineRun:
     """Search a compiled system, and check the properties."""
-    memo = Memo(compiled, options.max_calls, options.max_runs) if options.memo and not options.verify else None
+    memo = Memo(compiled, options.max_calls, options.max_runs) if options.memo and not options.calls_twice else None
     functions = (compiled.evaluate, compiled.judge) if memo is None else (memo.evaluate, memo.judge)
     evaluate, judge = functions_of(options, *functions)
     findings = [Finding(instance) for instance in properties]

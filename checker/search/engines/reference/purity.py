@@ -25,8 +25,8 @@ EvaluateFunction = Callable[[str, Instance], Evaluation]
 def functions_of(
     options: Options, evaluate: EvaluateFunction, judge: JudgeFunction
 ) -> tuple[EvaluateFunction, JudgeFunction]:
-    """Return the functions; with `options.verify`, wrapped so that they raise ImpureError if they are impure."""
-    if not options.verify:
+    """Return the functions; with `options.calls_twice`, wrapped so that they raise ImpureError if they are impure."""
+    if not options.calls_twice:
         return evaluate, judge
     checked = CheckedFunctions(evaluate, judge)
     return checked.evaluate, checked.judge

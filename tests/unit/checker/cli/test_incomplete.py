@@ -17,7 +17,8 @@ from clusterproof.checker.results.result import CheckResult, Exploration, Proper
 from clusterproof.checker.results.stop_reason import INTERRUPTED
 from clusterproof.checker.results.verdict import Verdict
 from clusterproof.checker.results.withdrawn_proofs import without_proofs
-from clusterproof.checker.running.one_check import OneCheck, with_time_left
+from clusterproof.checker.running.one_check import check_one, with_time_left
+from clusterproof.checker.search.shared.options import Options
 
 PROVED, REFUTED, UNDETERMINED, ERROR = Verdict.PROVED, Verdict.REFUTED, Verdict.UNDETERMINED, Verdict.ERROR
 
@@ -110,7 +111,7 @@ def test_ctrl_c_among_the_initial_states_is_no_time_limit() -> None:
     subject = attrs.evolve(resolve(Request(target="philosophers"), Preparation()), incomplete="interrupted")
     stopped = with_time_left(subject, Bounds(seconds=600), Preparation(cut=INTERRUPTED))
 
-    result = OneCheck().result(stopped, lambda _: None)
+    result = check_one(stopped, Options(), lambda _: None)
 
     assert {one.reason for one in result.properties if one.verdict is UNDETERMINED} == {"interrupted"}
     assert not result.explorations

@@ -21,8 +21,8 @@ from clusterproof.checker.results.stop_reason import seconds_bound
 from clusterproof.checker.results.verdict import Verdict
 from clusterproof.checker.running.groups.joined_groups import GroupResult
 from clusterproof.checker.running.groups.scheduler import Scheduler
-from clusterproof.checker.running.one_check import OneCheck
 from clusterproof.checker.search.shared import time_left
+from clusterproof.checker.search.shared.options import Options
 from clusterproof.checker.search.shared.time_left import GroupTime, TimeLeft
 from clusterproof.system import Bounds
 
@@ -102,7 +102,7 @@ def results_of(searches, *, refuted="", machines=None, **options):
     for name in refuted:
         times[name].note_refutation()
     scheduler = Scheduler(
-        check=OneCheck(**options), bounds=Bounds(), limit=TimeLeft(600.0), progress=lambda _: None, machines=machines
+        check=Options(**options), bounds=Bounds(), limit=TimeLeft(600.0), progress=lambda _: None, machines=machines
     )
     groups = [times[each.name[0]] for each in searches]
     found = scheduler.run(searches, lambda number, _: EVENTS.append(f"{searches[number].name}!"), groups)

@@ -118,7 +118,7 @@ class Learner:
             self.columns.fit(
                 (s, c) for s, (c, first) in enumerate(zip(row, self.initial_rows[0], strict=True)) if c != first
             )
-        if self.options.checkpoints is None:  # a resumed search has seen other values by now
+        if self.options.saves_in is None:  # a resumed search has seen other values by now
             self.columns.fit(self._known_values())
         self.effects = Effects(self.columns, divided.whole)
         self.actions = Forest(self.columns, [str(instance) for instance in self.instances])
@@ -212,7 +212,7 @@ class Learner:
     def judgement(self, finding: Finding, row: str, after: str | None = None, by: Instance | None = None) -> Judgement:
         """Evaluate a property on a state, or on the step of an instance. Raises its exceptions."""
         self._count(finding.instance.prop.name, finding.instance.prop)
-        seen = None if self.options.verify else self.images.judge(finding.instance, row, after)
+        seen = None if self.options.calls_twice else self.images.judge(finding.instance, row, after)
         judgement = seen or self._judge(finding.instance, row, after, by.info if by and finding.wants_step else None)
         return self._check_symmetry(judgement, finding, row, after, by)
 

@@ -48,10 +48,10 @@ class LearnedSearch(SearchData):
     def __attrs_post_init__(self) -> None:
         super().__attrs_post_init__()
         self.overflow = Overflow(self)
-        if self.options.checkpoints is not None:
+        if self.options.saves_in is not None:
             from clusterproof.checker.search.engines.learned.search.checkpoint import Checkpointer  # noqa: PLC0415  (few runs need it)
 
-            self._checkpointer = Checkpointer(self, self.overflow, self.options.checkpoints)
+            self._checkpointer = Checkpointer(self, self.overflow, self.options.saves_in)
 
     @property
     def resumed(self) -> bool:
