@@ -80,6 +80,7 @@ def check_options_of(options: argparse.Namespace) -> Options:
         checkpoints=_checkpoints(options),
         orders=options.orders,
         is_strict=options.strict,
+        ends_when_refuted=not options.baseline,  # even the result beside an empty baseline may become the next one
         try_fixes=options.try_fixes,
     )
 

@@ -8,9 +8,11 @@ from typing import Any
 
 import attrs
 
+from clusterproof.checker.answering.drill_names import drill_names
 from clusterproof.checker.answering.preparing import with_mistakes
 from clusterproof.checker.check import complete
 from clusterproof.checker.check.empty_proofs import without_empty_proofs
+from clusterproof.checker.reports.conclusion.expected import accepted_of
 from clusterproof.checker.reports.conclusion.mistakes import judged_mistakes
 from clusterproof.checker.request.request import Request
 from clusterproof.checker.request.subject import Subject
@@ -18,7 +20,6 @@ from clusterproof.checker.results import evidence
 from clusterproof.checker.results.result import CheckResult, PropertyResult
 from clusterproof.checker.results.verdict import Verdict, combined
 from clusterproof.checker.search.shared.options import Options
-from clusterproof.checker.testing.accepted import expected_in_tests
 from clusterproof.checker.testing.building import Source, source_of, system_of
 from clusterproof.checker.testing.environments import sources_in
 from clusterproof.checker.testing.stored_events import with_stored_events
@@ -43,7 +44,8 @@ def check_system(system: System[Any], **options: Any) -> CheckResult:
 
         properties, bounds = options.pop("properties", None), options.pop("bounds", None)
         options.pop("on_refuted", None)
-        return _with_mistakes(*check_source(source, properties, Options(bounds=bounds or Bounds(), **options)))
+        result, outcome = check_source(source, properties, Options(bounds=bounds or Bounds(), **options))
+        return _with_mistakes(result, outcome.subject)
     asked = whole.request.budgets if whole else None
     options["is_whole"] = False  # it is judged below, with the budgets of the request
     result = complete.check_system(system, **options)
@@ -90,7 +92,8 @@ def explore_system(system: System[Any], **options: Any) -> CheckResult:
     if (source := _source_with_events(system, options)) is None:
         return _with_mistakes_of(system, explore.explore_system(system, **options))
     properties = options.pop("properties", None)
-    return _with_mistakes(*explore_source(source, properties, ExploreOptions(**options)))
+    result, outcome = explore_source(source, properties, ExploreOptions(**options))
+    return _with_mistakes(result, outcome.subject)
 
 
 def _with_mistakes_of(system: System[Any], result: CheckResult) -> CheckResult:
@@ -103,7 +106,7 @@ def _with_mistakes_of(system: System[Any], result: CheckResult) -> CheckResult:
 
 def _with_mistakes(result: CheckResult, subject: Subject) -> CheckResult:
     """The result with each mistake that would fail a test as a refuted property, because its caller sees no report."""
-    judged = judged_mistakes(subject.mistakes or (), expected_in_tests(subject).accepted)
+    judged = judged_mistakes(subject.mistakes or (), accepted_of(subject, drill_names))
     refuted = []
     for one in (each.mistake for each in judged if each.fails):
         found = evidence.Evidence(evidence.Kind.COUNTEREXAMPLE, evidence.Source.INPUT, one.text)

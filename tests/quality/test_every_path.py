@@ -10,10 +10,10 @@ import pytest
 from planted import DEFECTS, two_events
 from planted.requests import arguments_for
 from support.harness.effort import all_if_full
+from support.harness.planned import explore_subject
 
 from clusterproof import Bounds
 from clusterproof.checker.answering.checking import check_subject
-from clusterproof.checker.answering.exploring import explore_subject
 from clusterproof.checker.explore.options import ExploreOptions
 from clusterproof.checker.reports.terminal.progress import ProgressLine
 from clusterproof.checker.search.shared.options import Options

@@ -10,10 +10,10 @@ from typing import Any
 import attrs
 import pytest
 from support.harness.commands import run_on
+from support.harness.planned import explore_subject
 from support.kubernetes.group_manifests import service, workload
 
 from clusterproof import Bounds
-from clusterproof.checker.answering.exploring import explore_subject
 from clusterproof.checker.answering.preparing import prepare_for_walks
 from clusterproof.checker.answering.reexecution import execute_again
 from clusterproof.checker.explore.options import ExploreOptions

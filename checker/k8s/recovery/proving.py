@@ -45,7 +45,7 @@ from clusterproof.checker.results.cell import EventCell
 from clusterproof.checker.results.evidence import Kind, Source
 from clusterproof.checker.results.reductions import Reduction
 from clusterproof.checker.results.result import CheckResult, Exploration, PropertyResult
-from clusterproof.checker.results.stop_reason import FIRST_REFUTATION, INTERRUPTED, StoppedBy, StopReason, share_of
+from clusterproof.checker.results.stop_reason import FIRST_REFUTATION, INTERRUPTED, StoppedBy, share_of
 from clusterproof.checker.results.verdict import Verdict
 from clusterproof.checker.running.groups.joined_groups import combined_results, in_requested_order
 from clusterproof.checker.running.groups.scheduler import Scheduler
@@ -56,7 +56,7 @@ from clusterproof.checker.search.shared.machines import Machines
 from clusterproof.checker.search.shared.memory import collect_garbage
 from clusterproof.checker.search.shared.options import Options
 from clusterproof.checker.search.shared.time_left import GroupTime, TimeLeft
-from clusterproof.data_classes import define
+from clusterproof.data_classes import define, frozen
 from clusterproof.deadlines import Overdue
 from clusterproof.models.kubernetes.api.refs import Ref
 from clusterproof.notices import Notice, Place, ShortForm, as_notices
@@ -69,33 +69,52 @@ GROUPS_PER_PROCESS = 4
 """The number of groups for which it pays to start a process that simulates them."""
 
 
-def check_events(
+@frozen
+class Simulated:
+    """The searches of a plan, each with what the simulator has found."""
+
+    plan: EventPlan
+    searches: Sequence[EventSearch]
+    failed: set[WorkloadGroup]
+    """The groups that fail a scenario."""
+    simulations: _Simulations
+    runs: RunsBesideProofs
+
+
+def simulate_events(
     subject: Subject, check: Options, progress: ProgressLine, machines: Machines | None = None
-) -> CheckResult:
-    """One verdict for each property and object, which is the most serious of all events, and the cells."""
+) -> Simulated | None:
+    """Play each question, and the scenarios that come before the searches; None if the plan has no question."""
     plan, bounds = EventPlan.of(subject), bounds_of_check(subject.request, subject.system.bounds)
-    if plan.unplanned:
-        return with_untraced_shortages(plan, _unplanned_result(subject, plan.unplanned))
-    if not plan.groups:
-        return CheckResult(engine=subject.request.engine, timing=subject.system.timing)
+    if plan.unplanned or not plan.groups:
+        return None
     limit = TimeLeft(bounds.seconds, check.seconds_after_failure)
     scheduler = Scheduler(check=check, bounds=bounds, limit=limit, progress=progress.search, machines=machines)
     runs = RunsBesideProofs(WrittenCluster(subject), limit, partial(progress.tasks, "scenarios"))
     with deferred_interrupts() as interrupted:
         simulations = _Simulations(scheduler=scheduler, progress=progress, interrupted=interrupted)
         plan, searches = simulations.prepared(plan, subject.system.bounds)
-        failed = simulations.as_written(runs, searches)
-    if interrupted or (check.stop_at_first and (failed or any(each.refuted for each in searches))):
+        return Simulated(plan, searches, simulations.as_written(runs, searches), simulations, runs)
+
+
+def search_events(subject: Subject, simulated: Simulated | None) -> CheckResult:
+    """One verdict for each property and object, which is the most serious of all events, and the cells."""
+    if simulated is None:
+        return _unsearched_result(subject)
+    plan, searches, failed, simulations = simulated.plan, simulated.searches, simulated.failed, simulated.simulations
+    scheduler, progress, interrupted = simulations.scheduler, simulations.progress, simulations.interrupted
+    limit = scheduler.limit
+    if interrupted or (scheduler.check.stop_at_first and (failed or any(each.refuted for each in searches))):
         found = [each.skipped(INTERRUPTED if interrupted else FIRST_REFUTATION) for each in searches]
     else:
-        long_searches = LongSearches(searches, bounds, progress, failed, subject.asked)
+        long_searches = LongSearches(searches, scheduler.bounds, progress, failed, subject.asked)
         advising = attrs.evolve(scheduler, progress=long_searches.show)
         found = advising.run(searches, _progress_of(searches, progress), simulations.times_of(searches))
         search_others = partial(_searched_quietly, scheduler, subject.system.bounds)
         found = with_drains_of_others(plan, dict(zip(searches, found, strict=True)), scheduler, search_others)
         found = [each.simulated or each for each in found]
     with deferred_interrupts():
-        result = runs.after_the_searches(_joined(subject, plan, searches, found))
+        result = simulated.runs.after_the_searches(_joined(subject, plan, searches, found))
         result = _with_simulated_steps(with_unusual_placements(subject, result, limit))
     result = with_untraced_shortages(
         plan, attrs.evolve(result, properties=(*result.properties, *simulations.without_row))
@@ -122,13 +141,13 @@ def _stand_ins_in_findings(plan: EventPlan, result: CheckResult) -> Iterator[Not
             yield Notice(f"{each.owner} is assumed to replace its pods like a {kind}.", short)
 
 
-def _unplanned_result(subject: Subject, why: StopReason) -> CheckResult:
-    return CheckResult(
-        engine=subject.request.engine,
-        timing=subject.system.timing,
-        properties=(PropertyResult(name=CONVERGE).with_evidence(Kind.GAP, Source.SEARCH, why),),
-        explorations=(Exploration(states=0, transitions=0, stuttering=0, depth=0, seconds=0.0, cut=why),),
-    )
+def _unsearched_result(subject: Subject) -> CheckResult:
+    plan, result = EventPlan.of(subject), CheckResult(engine=subject.request.engine, timing=subject.system.timing)
+    if not (why := plan.unplanned):
+        return result
+    unknown = PropertyResult(name=CONVERGE).with_evidence(Kind.GAP, Source.SEARCH, why)
+    nothing = Exploration(states=0, transitions=0, stuttering=0, depth=0, seconds=0.0, cut=why)
+    return with_untraced_shortages(plan, attrs.evolve(result, properties=(unknown,), explorations=(nothing,)))
 
 
 def _searched_quietly(scheduler: Scheduler, bounds: Bounds, plan: EventPlan) -> dict[EventSearch, EventResult]:
