@@ -51,6 +51,8 @@ class Placement:
     source: Source
     number: int = 0
     """The seed of a random placement. For the worst placement, 0 prefers the last nodes, and others the first."""
+    without: tuple[str, ...] = ()
+    """The workloads whose applications are not deployed, because they need no further placement."""
 
     @property
     def is_first(self) -> bool:

@@ -5,16 +5,19 @@ from collections.abc import Mapping, Sequence
 import attrs
 
 from clusterproof.checker.interrupts import immediate_interrupts
+from clusterproof.checker.k8s.cluster.facts.applications import Application
 from clusterproof.checker.k8s.cluster.invented import Invented
 from clusterproof.checker.k8s.cluster.present.record import Eviction
 from clusterproof.checker.k8s.drill.model.outcome import WITH_SIZES, Origin, Outcome, Placement, ServiceResult, Source
 from clusterproof.checker.k8s.drill.outcomes.merging import INTERRUPTED, Merging
 from clusterproof.checker.k8s.drill.outcomes.player import Assignment, Player, earlier_events
+from clusterproof.checker.k8s.drill.outcomes.twins import independent_applications
 from clusterproof.checker.k8s.drill.simulate.cluster import DrilledCluster
 from clusterproof.checker.k8s.drill.simulate.parallel import Runner
-from clusterproof.checker.k8s.drill.simulate.subjects import all_subjects
+from clusterproof.checker.k8s.drill.simulate.subjects import all_subjects, subjects_of
 from clusterproof.checker.k8s.events.catalogue import BY_NAME, Event, Kind
 from clusterproof.data_classes import frozen
+from clusterproof.models.kubernetes.setup.workloads import full_name
 
 MAX_DRAWN = 20
 FIRST_DRAWN = 2
@@ -63,11 +66,11 @@ class Drill:
         if self.runner.interrupted and not played.found:
             raise KeyboardInterrupt
         rows = played.rows()
-        cells = (each for row in rows.values() for each in row.own.outcomes.values())
-        disagree = any(e.likelihood or (e.stuck and e.needs_bad_luck) for each in cells for e in each.facts)
-        if drawn[first:] and (disagree or not cluster.has_ample_capacity):
-            self._play(player, drawn[first:], played)
-            rows = played.rows()
+        if drawn[first:] and (any(map(_disagrees, rows.values())) or not cluster.has_ample_capacity):
+            settled = _settled_applications(cluster, rows)
+            without = tuple(full_name(each) for one in settled for each in one.workloads)
+            self._play(player, [attrs.evolve(each, without=without) for each in drawn[first:]], played)
+            rows = played.rows() | {each.name: rows[each.name] for each in all_subjects(settled)}
         count = sum(each.placement.source is Source.RANDOM for each in played.found)
         evictions = [each for result in played.found for each in result.evictions]
         return ClusterResult(rows=rows, drawn=count, evictions=evictions)
@@ -87,6 +90,20 @@ class Drill:
         except KeyboardInterrupt:
             self.runner.interrupted = True
         return None if self.runner.interrupted else rows
+
+
+def _disagrees(row: ServiceResult) -> bool:
+    """Whether an outage may depend on the placement."""
+    facts = (fact for each in row.own.outcomes.values() for fact in each.facts)
+    return any(each.likelihood or (each.stuck and each.needs_bad_luck) for each in facts)
+
+
+def _settled_applications(cluster: DrilledCluster, rows: Mapping[str, ServiceResult]) -> list[Application]:
+    """Those that further placements can leave out: they agree so far, and have no effect on the others."""
+    if any(node.allocatable for node in cluster.topology.nodes):  # their pods change the scores
+        return []
+    independent = independent_applications(cluster)
+    return [one for one in independent if not any(_disagrees(rows[each.name]) for each in subjects_of(one))]
 
 
 def _placements(cluster: DrilledCluster, wanted: int | None) -> tuple[list[Placement], int, int]:

@@ -26,6 +26,7 @@ from clusterproof.checker.k8s.events.script import Script
 from clusterproof.checker.search.simulator.records import LimitError, OutOfIdsError
 from clusterproof.data_classes import frozen
 from clusterproof.models.kubernetes.api.refs import Ref
+from clusterproof.models.kubernetes.setup.workloads import full_name
 
 MANY_NEIGHBOURS = 8
 SPARE_NAMES = (0, 2, 6)
@@ -54,7 +55,7 @@ class Player:
 
     def __init__(self, cluster: DrilledCluster) -> None:
         self.cluster = cluster
-        self._worlds: dict[tuple[bool, bool, int], World] = {}
+        self._worlds: dict[tuple[bool, bool, int, tuple[str, ...]], World] = {}
 
     def __reduce__(self) -> tuple[type[Player], tuple[DrilledCluster]]:
         return Player, (self.cluster,)
@@ -84,9 +85,12 @@ class Player:
     def deployed(self, placement: Placement, events: Iterable[str] = (), spare_names: int = 0) -> World:
         """Return the deployed, quiet cluster in which these events can be played. Raises LimitError."""
         unlimited = self.ignores_sizes and _may_ignore_sizes(placement)
-        key = unlimited, self.needs_new_nodes(events), spare_names
+        key = unlimited, self.needs_new_nodes(events), spare_names, placement.without
         if key not in self._worlds:
             cluster = attrs.evolve(self.cluster, spare_names=spare_names) if spare_names else self.cluster
+            if without := set(placement.without):
+                others = (each for each in cluster.applications if without.isdisjoint(map(full_name, each.workloads)))
+                cluster = cluster.with_applications(others)
             self._worlds[key] = World(cluster, unlimited=unlimited, has_new_nodes=key[1])
         self._worlds[key].deploy(placement)
         return self._worlds[key]

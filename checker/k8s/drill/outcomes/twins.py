@@ -24,16 +24,23 @@ from clusterproof.system import Diagnosis
 
 def twins_in(cluster: DrilledCluster) -> dict[Application, Application]:
     """For each such application, the first one of its shape."""
+    first, found = dict[object, Application](), {}
+    for each in independent_applications(cluster):
+        found[each] = first.setdefault(cluster.shape(each, has_sizes=False), each)
+    return {each: like for each, like in found.items() if like is not each}
+
+
+def independent_applications(cluster: DrilledCluster) -> Iterator[Application]:
+    """The applications that share nothing with others but the nodes."""
     has_others = cluster.rest != Manifests(limit_ranges=cluster.rest.limit_ranges)  # quotas, or pods without a row
     if len(cluster.applications) < 2 or cluster.is_coupled or has_others or cluster.transition:
-        return {}
-    related, first, found = {*_related(cluster)}, dict[object, Application](), {}
+        return
+    related = {*_related(cluster)}
     for each in cluster.applications:
         names = [*map(full_name, each.workloads), *(subject.name for subject in subjects_of(each))]
         competes = each.manifests.persistent_volumes or any(map(cluster.present.is_failing, names))
         if related.isdisjoint(names) and not competes:
-            found[each] = first.setdefault(cluster.shape(each, has_sizes=False), each)
-    return {each: like for each, like in found.items() if like is not each}
+            yield each
 
 
 def _related(cluster: DrilledCluster) -> Iterator[str]:

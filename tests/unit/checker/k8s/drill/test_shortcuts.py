@@ -2,9 +2,11 @@
 
 from __future__ import annotations
 
+from pathlib import Path
 from typing import Any
 
 import pytest
+from support.harness.commands import run_command, run_on
 from support.kubernetes.builder import (
     HOSTNAME,
     ZONE,
@@ -25,7 +27,7 @@ from support.kubernetes.drills import Drill, drill_cells, workers
 from support.kubernetes.shortcuts import strike_everything
 
 from clusterproof.checker.k8s.drill import planning
-from clusterproof.checker.k8s.drill.outcomes import player
+from clusterproof.checker.k8s.drill.outcomes import cluster_drill, merging, player
 from clusterproof.checker.k8s.drill.outcomes.twins import twins_in
 from clusterproof.checker.k8s.drill.simulate import strikes
 from clusterproof.checker.k8s.drill.simulate.capacity import has_ample_capacity
@@ -62,6 +64,33 @@ def test_skipped_strikes_change_no_answer(events: str, objects: Any, monkeypatch
         ["Service/cache"],
         ["Service/db"],
     ]
+
+
+@pytest.mark.slow
+@pytest.mark.usefixtures("in_empty_folder")
+def test_further_placements_only_for_who_needs_them(monkeypatch):
+    """A rare outage gets its further placements alone, has the same outcome as in the whole cluster, and replays."""
+    objects = app("rare", replicas=2, pod=spread("rare", ZONE, whenUnsatisfiable="ScheduleAnyway")), *APART, app("one")
+    command = "drill --event=worker-lost --out=traces"
+
+    def outcomes():
+        rows = run_on(command, *objects).data["services"]
+        return {each["name"]: each["events"]["worker-lost"] for each in rows}
+
+    # The trace should come from one of the further placements.
+    monkeypatch.setattr(
+        merging, "_rank", lambda one: (one.is_outage, bool(one.origin and one.origin.placement.without))
+    )
+    quick = outcomes()
+    traces = {each: each.read_text() for each in Path("traces").iterdir()}
+    monkeypatch.setattr(cluster_drill, "independent_applications", lambda _: ())
+
+    assert [each["outcome"] for each in quick.values()] == [each["outcome"] for each in outcomes().values()]
+    assert quick["Service/rare"]["likelihood"]["of"] == 20
+    (alone,) = (text for text in traces.values() if '"without"' in text)
+    assert "one-a" not in alone
+    Path("alone.json").write_text(alone)
+    assert run_command("replay", "alone.json").code == 0
 
 
 @pytest.mark.slow
