@@ -18,7 +18,7 @@ from clusterproof.checker.k8s.overlaps.run import EXAMPLES, Effort, planned_over
 from clusterproof.checker.reports.conclusion.baseline import baseline_for
 from clusterproof.checker.reports.conclusion.expected import ExpectedFindings
 from clusterproof.checker.reports.files.destinations import destinations_of, inputs_of
-from clusterproof.checker.reports.files.evidence_files import Evidence
+from clusterproof.checker.reports.files.evidence_files import EvidenceFiles
 from clusterproof.checker.reports.report_files import Report
 from clusterproof.checker.reports.terminal.layout import Terminal
 from clusterproof.checker.reports.terminal.progress import ProgressLine
@@ -50,7 +50,7 @@ def searched_overlaps(
         expected=ExpectedFindings(
             accepted=plan.facts.accepted, earlier=earlier.findings, mistakes=earlier.mistakes, baseline=outputs.baseline
         ),
-        evidence=write_traces(result, Path(outputs.out), others) if outputs.out else Evidence(),
+        evidence=write_traces(result, Path(outputs.out), others) if outputs.out else EvidenceFiles(),
         terminal=Terminal.of(sys.stdout),
         command=repeating_command(asked, "explore"),
         verbose=outputs.is_verbose,

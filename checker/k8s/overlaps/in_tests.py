@@ -13,7 +13,7 @@ from clusterproof.checker.k8s.overlaps.report.files import write_traces
 from clusterproof.checker.k8s.overlaps.report.whole import Presentation, overlaps_report
 from clusterproof.checker.k8s.overlaps.run import Effort, OverlapPlan
 from clusterproof.checker.reports.conclusion.expected import ExpectedFindings
-from clusterproof.checker.reports.files.evidence_files import Evidence
+from clusterproof.checker.reports.files.evidence_files import EvidenceFiles
 from clusterproof.checker.reports.report_files import Report
 from clusterproof.checker.search.shared.memory import rare_collections
 
@@ -28,5 +28,5 @@ def report_for_tests(
     result = plan.run(Effort(deadline=work_clock.now() + seconds, seed=seed, runner=Runner()))
     expected = ExpectedFindings(accepted=plan.facts.accepted, earlier={})
     folder = directory() if result.findings or result.races else None
-    evidence = write_traces(result, folder) if folder else Evidence()
+    evidence = write_traces(result, folder) if folder else EvidenceFiles()
     return overlaps_report(result, Presentation(expected=expected, evidence=evidence))

@@ -19,7 +19,7 @@ from clusterproof.data_classes import frozen
 
 
 @frozen(kw_only=True)
-class Evidence:
+class EvidenceFiles:
     """The files that were written for the traces of a result."""
 
     traces: Mapping[int, Path] = Factory(dict)
@@ -36,7 +36,7 @@ def distinct_traces(result: CheckResult, repeated: Collection[int]) -> list[Trac
     return [each for each in result.traces if id(each) not in repeated]
 
 
-def write_flaws(result: CheckResult, directory: Path, others: Iterable[Path] = ()) -> Evidence:
+def write_flaws(result: CheckResult, directory: Path, others: Iterable[Path] = ()) -> EvidenceFiles:
     """Write one trace for each flaw of a result. others: see `write_evidence`."""
     repeated = repeated_traces(result.properties)
     evidence = write_evidence(distinct_traces(result, repeated), directory, others)
@@ -45,7 +45,7 @@ def write_flaws(result: CheckResult, directory: Path, others: Iterable[Path] = (
     return evolve(evidence, traces={**files, **shared})
 
 
-def write_evidence(found: Sequence[Trace], directory: Path, others: Iterable[Path] = ()) -> Evidence:
+def write_evidence(found: Sequence[Trace], directory: Path, others: Iterable[Path] = ()) -> EvidenceFiles:
     """Write traces into a folder, as JSON, Markdown, DOT and, if possible, SVG and PNG.
 
     others: inputs and other results, whose names no trace may take.
@@ -66,8 +66,8 @@ def write_evidence(found: Sequence[Trace], directory: Path, others: Iterable[Pat
             files += drawn
             message = message or problem
     except OSError as error:  # the verdict is printed anyway
-        return Evidence(traces=traces, files=tuple(files), message=not_written(error), has_failed=True)
-    return Evidence(traces=traces, files=tuple(files), message=message)
+        return EvidenceFiles(traces=traces, files=tuple(files), message=not_written(error), has_failed=True)
+    return EvidenceFiles(traces=traces, files=tuple(files), message=message)
 
 
 def _trace_files(traces: Iterable[Trace], directory: Path, taken: Iterable[str] = ()) -> dict[int, Path]:

@@ -22,7 +22,7 @@ from clusterproof.checker.reports.conclusion.reason import Reason
 from clusterproof.checker.reports.diagnostics.diagnostic import check_block
 from clusterproof.checker.reports.diagnostics.of_checks import of_mistake
 from clusterproof.checker.reports.files.destinations import inputs_of
-from clusterproof.checker.reports.files.evidence_files import Evidence
+from clusterproof.checker.reports.files.evidence_files import EvidenceFiles
 from clusterproof.checker.reports.report_files import Report
 from clusterproof.checker.reports.terminal.layout import Terminal, joined_sections
 from clusterproof.data_classes import frozen
@@ -36,7 +36,7 @@ class Presentation:
     """What the user has asked for besides the search."""
 
     expected: ExpectedFindings
-    evidence: Evidence = Evidence()
+    evidence: EvidenceFiles = EvidenceFiles()
     terminal: Terminal = Terminal()
     command: str = ""
     verbose: bool = False

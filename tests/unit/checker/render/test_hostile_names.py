@@ -27,7 +27,7 @@ from clusterproof.checker.render.text import trace_text
 from clusterproof.checker.reports.conclusion.expected import ExpectedFindings
 from clusterproof.checker.reports.conclusion.report_data import ReportData
 from clusterproof.checker.reports.diagnostics.of_checks import check_diagnostics
-from clusterproof.checker.reports.files.evidence_files import Evidence, write_evidence
+from clusterproof.checker.reports.files.evidence_files import EvidenceFiles, write_evidence
 from clusterproof.checker.reports.terminal.cluster_screen import cluster_screen
 from clusterproof.checker.reports.terminal.details import details
 from clusterproof.checker.reports.terminal.first_screen import first_screen
@@ -169,7 +169,7 @@ def test_a_check_with_hostile_names(tmp_path: Path, is_cluster: bool) -> None:
     start = Board(moved=Map(dict.fromkeys(pieces, False)))
     system = System(start, components=[player], properties=[nothing_moves], name="</title>\x1b[2J")
     result = check_system(evolve(system, bounds=evolve(system.bounds, depth=1)))
-    evidence: Evidence = write_evidence(result.traces, tmp_path)
+    evidence: EvidenceFiles = write_evidence(result.traces, tmp_path)
     subject = Subject(
         title=system.name,
         request=Request(target="x:\x1b[31m"),
