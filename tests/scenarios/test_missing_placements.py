@@ -4,7 +4,7 @@ from __future__ import annotations
 
 import pytest
 from support.harness.commands import run_on
-from support.kubernetes.builder import ZONE, apart, spread, workload
+from support.kubernetes.builder import ZONE, apart, budget, spread, workload
 
 from clusterproof.checker import work_clock
 from clusterproof.checker.check import early_runs, random_runs
@@ -18,6 +18,7 @@ pytestmark = [pytest.mark.slow, pytest.mark.usefixtures("in_empty_folder")]
 
 ALLOWANCE = 1_600
 """Fewer steps than the search for the placements of SPREAD takes."""
+BROKEN_BY = Simulation.broken_by
 SPREAD = workload(replicas=16, pod=spread(key=ZONE))
 
 
@@ -48,6 +49,16 @@ def test_a_broken_placement_keeps_its_search(monkeypatch):
     run = run_on("check --event container-crash --workers 4 --zones 2", SPREAD, workload("cache", pod=apart("web")))
 
     assert (run.code, run.cell("cache", "container-crash")["shown"]) == (1, "REFUTED")
+
+
+def test_a_failed_simulation_keeps_its_search(monkeypatch):
+    """The search shows that the drain is blocked for more workers than the simulations have tried."""
+    monkeypatch.setattr(Simulation, "broken_by", BROKEN_BY)
+    monkeypatch.setattr(large_searches, "BRIEF_SHARE", 1 / ALLOWANCE)
+
+    run = run_on("check --event drain", SPREAD, budget(maxUnavailable=0))
+
+    assert len([each for each in run.data["properties"] if each["verdict"] == "REFUTED"]) > 3
 
 
 def test_a_slow_machine_finds_the_placements_once(monkeypatch):

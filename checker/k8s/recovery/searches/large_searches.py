@@ -85,10 +85,13 @@ def allowance_of(request: Request, question: Question, bounds: Bounds) -> tuple[
     return bounds, None
 
 
-def with_allowed_work(plan: EventPlan, group: WorkloadGroup, subject: Subject, *, counts_pods: bool) -> System[Any]:
+def with_allowed_work(
+    plan: EventPlan, group: WorkloadGroup, subject: Subject, *, counts_pods: bool, has_flaw: bool
+) -> System[Any]:
     """The system of a search that the setting may end, with fewer states the more each of them costs.
 
     A bound on states that the user has given stays. The placements are found before, because all events share them.
+    has_flaw: a simulation has failed. The search may show the same for further objects, such as each drained node.
     """
     system = subject.system
     if plan.request.bounds.get("states") or system.bounds.states != MAX_STATES:
@@ -96,7 +99,7 @@ def with_allowed_work(plan: EventPlan, group: WorkloadGroup, subject: Subject, *
     pods = max(1, len(system.initial_states[0].pods))
     own = min(MAX_STATES, MAX_WORK // pods) if counts_pods else MAX_STATES
     if subject.incomplete:  # without all placements, more states would prove nothing
-        share = BRIEF_SHARE if counts_pods and _has_nothing_in_reach(plan, subject, own // pods) else 1
+        share = BRIEF_SHARE if counts_pods and not has_flaw and _has_nothing_in_reach(plan, subject, own // pods) else 1
         return attrs.evolve(system, bounds=attrs.evolve(system.bounds, states=own), general_states_factor=share)
     states = max(own, min(MAX_STATES, plan.allowances_of(group) * MAX_WORK // pods))
     # The general engines get no further allowances, because a few times the states would hardly prove a replica more.
@@ -108,7 +111,8 @@ def with_allowed_work(plan: EventPlan, group: WorkloadGroup, subject: Subject, *
 def _has_nothing_in_reach(plan: EventPlan, subject: Subject, states_per_pod: int) -> bool:
     """Whether a search of some placements could neither follow a run to its end, nor refute anything before that.
 
-    It goes breadth-first through all of them. Only a placement that is broken already fails plain recovery at once.
+    It goes breadth-first through all of them. Without a flaw that every simulation shows, only a broken
+    placement fails plain recovery at once.
     """
     placements = subject.system.initial_states
     is_too_wide = states_per_pod < STATES_OF_A_POD * len(placements)
