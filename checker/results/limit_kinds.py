@@ -195,7 +195,7 @@ class LimitKind(BaseLimitKind):
     SPARE_WORKERS = (
         Effect.IS_NAMED,
         "a cluster without the assumed spare workers, whose simulation has failed.",
-        "{about} is proved to recover on {detail}",
+        "{about} was checked on {detail}",
     )
     LARGEST_SIZE = (
         Effect.WEAKENS,

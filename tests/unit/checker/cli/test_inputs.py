@@ -104,7 +104,7 @@ def test_enough_workers_for_pods_that_keep_apart(command, here):
 def test_pods_that_need_more_workers(command, here, spread):
     """If more workers would help, and nobody has said how many there are, the proof says how many it needs."""
     (here / "apart.yaml").write_text(SPREAD.partition("      topologySpreadConstraints")[0] + APART)
-    more = "proved to recover on 4 worker nodes, and does not recover on 3"
+    more = "was checked on 4 worker nodes, and does not recover on 3"
 
     assert more in command("check", "-f", "apart.yaml", *LOST).screen
     assert command("check", "-f", "apart.yaml", "--workers", "3", *LOST).code == 1
