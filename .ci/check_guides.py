@@ -3,8 +3,6 @@
 python .ci/check_guides.py
 """
 
-from __future__ import annotations
-
 import os
 import re
 import subprocess

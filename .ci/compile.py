@@ -9,8 +9,6 @@ machine. A library needs no compiler and works with every version of Python. `--
 byte differs from the libraries in the checkout. Other tools give other bytes, so it refuses to run with them.
 """
 
-from __future__ import annotations
-
 import argparse
 import importlib.metadata
 import os

@@ -8,8 +8,6 @@ Without a PAGE, it takes every page under docs/. A page calls a function of .ci/
     <!-- [[[end]]] -->
 """
 
-from __future__ import annotations
-
 import argparse
 import sys
 from pathlib import Path

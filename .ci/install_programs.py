@@ -5,8 +5,6 @@
 Each download must have the checksum that its maker publishes beside it. This needs only Python's standard library.
 """
 
-from __future__ import annotations
-
 import hashlib
 import io
 import platform

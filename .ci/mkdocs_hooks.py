@@ -1,7 +1,5 @@
 """Adapts the manual, which is written for reading in the repository, to MkDocs."""
 
-from __future__ import annotations
-
 import posixpath
 import re
 from typing import Any

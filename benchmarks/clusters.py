@@ -1,7 +1,5 @@
 """The tables of clusters. Each function yields a heading, and then its rows."""
 
-from __future__ import annotations
-
 import lzma
 import statistics
 from collections import Counter

@@ -1,7 +1,5 @@
 """The table of specifications: clusterproof beside Spin, TLC and plain Python."""
 
-from __future__ import annotations
-
 import sys
 from collections.abc import Callable, Iterator, Sequence
 from functools import partial

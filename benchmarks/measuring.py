@@ -1,7 +1,5 @@
 """Measure a whole process: its CPU seconds and its peak memory."""
 
-from __future__ import annotations
-
 import math
 import os
 import re

@@ -1,7 +1,5 @@
 """Write figures and tables into README.md."""
 
-from __future__ import annotations
-
 import re
 from collections.abc import Iterable, Iterator, Mapping
 

@@ -3,8 +3,6 @@
 Run as `plain_search.py FUNCTION NAME=NUMBER...`; prints the number of states and of generated steps.
 """
 
-from __future__ import annotations
-
 import sys
 from operator import itemgetter
 

@@ -1,7 +1,5 @@
 """Run a command of clusterproof on one core."""
 
-from __future__ import annotations
-
 import json
 import sys
 from pathlib import Path

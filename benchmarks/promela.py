@@ -5,8 +5,6 @@ are expanded, which keeps Spin's states small. The invariant is an additional br
 invariant does.
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterable, Iterator, Sequence
 
 Action = tuple[str, str]

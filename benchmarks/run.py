@@ -1,7 +1,5 @@
 """Measure every table of benchmarks/README.md on one core, and write the tables into that page."""
 
-from __future__ import annotations
-
 import argparse
 import os
 import platform

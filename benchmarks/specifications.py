@@ -1,7 +1,5 @@
 """The measured specifications, each with the number of states that every checker must find."""
 
-from __future__ import annotations
-
 from collections.abc import Mapping
 from pathlib import Path
 

@@ -1,7 +1,5 @@
 """Run Spin's breadth-first search on a system of promela.py."""
 
-from __future__ import annotations
-
 import math
 import re
 import shutil

@@ -1,7 +1,5 @@
 """Run TLC with one worker on a specification in tla/."""
 
-from __future__ import annotations
-
 import re
 import shutil
 from pathlib import Path

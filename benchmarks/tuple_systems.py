@@ -3,8 +3,6 @@
 Sets are bit masks, so a successor takes only a few operations on small integers.
 """
 
-from __future__ import annotations
-
 from collections.abc import Callable
 from itertools import permutations
 from typing import Any

@@ -1,7 +1,5 @@
 """Writes files atomically: if the disk is full, or the process is killed, the previous content stays."""
 
-from __future__ import annotations
-
 import os
 import shutil
 from collections.abc import Iterator, Mapping

@@ -5,8 +5,6 @@ a search, polls the record. All other long work runs in a block of `immediate_in
 A test searches in a block of `raised_interrupts`, so that Ctrl-C ends the test run, and not only the search.
 """
 
-from __future__ import annotations
-
 import signal
 import threading
 from collections.abc import Callable, Iterator

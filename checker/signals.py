@@ -1,7 +1,5 @@
 """Lets SIGTERM, with which CI ends a job that takes too long, act as Ctrl-C does. So does SIGHUP."""
 
-from __future__ import annotations
-
 import math
 import signal
 import threading

@@ -1,7 +1,5 @@
 """Tells a waiting user what happens before a search begins, such as `rendering 3 of 40`."""
 
-from __future__ import annotations
-
 from collections.abc import Callable, Iterator
 from contextlib import contextmanager
 

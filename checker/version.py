@@ -1,7 +1,5 @@
 """The version and the date that a report carries."""
 
-from __future__ import annotations
-
 import os
 from datetime import UTC, date, datetime
 from importlib.metadata import PackageNotFoundError, version

@@ -3,8 +3,6 @@
 A process shares that time with its children, so their deadlines stay comparable.
 """
 
-from __future__ import annotations
-
 import sys
 import time
 from collections.abc import Iterator

@@ -3,8 +3,6 @@
 Every fault is unbounded, and every action changes something. Also used as a benchmark.
 """
 
-from __future__ import annotations
-
 from enum import Enum
 from typing import NewType
 

@@ -4,8 +4,6 @@ Source: Lamport, "Paxos Made Simple". With two ballots there are as many states 
 examples: 3,921.
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 from itertools import combinations, product
 from typing import NewType

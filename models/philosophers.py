@@ -4,8 +4,6 @@ The last philosopher takes fork 0 first, which prevents a deadlock. Source: Dijk
 sequential processes".
 """
 
-from __future__ import annotations
-
 from enum import Enum
 from typing import NewType
 

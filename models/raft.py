@@ -4,8 +4,6 @@ Source: Ongaro and Ousterhout, "In Search of an Understandable Consensus Algorit
 An entry is the term in which it was written.
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 from itertools import combinations_with_replacement, product
 from typing import NewType

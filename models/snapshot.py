@@ -4,8 +4,6 @@ Source: Chandy and Lamport, "Distributed Snapshots: Determining Global States of
 two banks keep their order. So everything that was sent before a marker is part of the snapshot, and nothing else.
 """
 
-from __future__ import annotations
-
 from typing import NewType
 
 from clusterproof import (

@@ -3,8 +3,6 @@
 Source: Gray and Lamport, "Consensus on Transaction Commit"; the TwoPhase module of the TLA+ examples.
 """
 
-from __future__ import annotations
-
 from enum import Enum
 from typing import NewType
 

@@ -3,8 +3,6 @@
 Source: https://kubernetes.io/docs/tutorials/services/pods-and-endpoint-termination-flow/
 """
 
-from __future__ import annotations
-
 from clusterproof import Claims, StepInfo, always, always_eventually, claim, step
 from clusterproof.models.kubernetes.components.addresses import address_availability, has_answered
 from clusterproof.models.kubernetes.components.endpoints import Availability

@@ -3,8 +3,6 @@
 Source: https://kubernetes.io/docs/concepts/policy/resource-quotas/
 """
 
-from __future__ import annotations
-
 from clusterproof import Claims, Whenever, claim, eventually_always, leads_to, step
 from clusterproof.models.kubernetes.components import quotas, webhooks
 from clusterproof.models.kubernetes.state import Cluster

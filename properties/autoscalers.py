@@ -3,8 +3,6 @@
 Source: https://kubernetes.io/docs/tasks/run-application/horizontal-pod-autoscale/
 """
 
-from __future__ import annotations
-
 from clusterproof import Claims, StepInfo, claim, eventually_always, step
 from clusterproof.models.kubernetes.components import autoscaler_controller
 from clusterproof.models.kubernetes.state import Cluster

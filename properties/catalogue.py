@@ -1,7 +1,5 @@
 """The catalogue: every named property of the Kubernetes model, with its parts."""
 
-from __future__ import annotations
-
 from collections.abc import Mapping
 from typing import Any
 

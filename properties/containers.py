@@ -4,8 +4,6 @@ Source: https://kubernetes.io/docs/concepts/workloads/pods/init-containers/,
 https://kubernetes.io/docs/concepts/configuration/liveness-readiness-startup-probes/
 """
 
-from __future__ import annotations
-
 from clusterproof import Claims, Whenever, always, claim, leads_to
 from clusterproof.equal_names import ignores_names
 from clusterproof.models.kubernetes.components import initialization

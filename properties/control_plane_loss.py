@@ -3,8 +3,6 @@
 Source: https://kubernetes.io/docs/tasks/debug/debug-cluster/#cluster-failure-modes
 """
 
-from __future__ import annotations
-
 from collections.abc import Callable, Iterator
 
 from clusterproof import Claims, StepInfo, Whenever, claim, leads_to, step

@@ -3,8 +3,6 @@
 Source: https://kubernetes.io/docs/concepts/workloads/controllers/cron-jobs/
 """
 
-from __future__ import annotations
-
 from clusterproof import Claims, Whenever, always, claim, leads_to, step
 from clusterproof.models.kubernetes.components import cronjob_controller
 from clusterproof.models.kubernetes.state import Cluster

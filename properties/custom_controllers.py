@@ -4,8 +4,6 @@ Source: Anvil, Sun et al., OSDI 2024 (eventually stable reconciliation);
 https://github.com/kubernetes/community/blob/master/contributors/devel/sig-api-machinery/controllers.md
 """
 
-from __future__ import annotations
-
 from typing import Any
 
 import attrs

@@ -3,8 +3,6 @@
 Source: https://kubernetes.io/docs/concepts/architecture/garbage-collection/#cascading-deletion
 """
 
-from __future__ import annotations
-
 from clusterproof import Claims, StepInfo, Whenever, claim, leads_to, step
 from clusterproof.models.kubernetes.components import ownership
 from clusterproof.models.kubernetes.state import Cluster

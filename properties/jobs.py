@@ -3,8 +3,6 @@
 Source: https://kubernetes.io/docs/concepts/workloads/controllers/job/
 """
 
-from __future__ import annotations
-
 from clusterproof import Claims, StepInfo, Whenever, always, claim, eventually_always, leads_to, step
 from clusterproof.models.kubernetes.components import job_controller
 from clusterproof.models.kubernetes.components.container_runtime import runs

@@ -3,8 +3,6 @@
 Source: https://etcd.io/docs/v3.6/op-guide/failures/, https://etcd.io/docs/v3.6/learning/api_guarantees/
 """
 
-from __future__ import annotations
-
 from clusterproof import Claims, StepInfo, claim, eventually_always, step
 from clusterproof.models.kubernetes.components import etcd
 from clusterproof.models.kubernetes.components.container_runtime import runs

@@ -3,8 +3,6 @@
 Source: https://kubernetes.io/docs/concepts/cluster-administration/node-shutdown/#non-graceful-node-shutdown
 """
 
-from __future__ import annotations
-
 from clusterproof import Claims, Whenever, claim, eventually_always, leads_to
 from clusterproof.models.kubernetes.components import node_objects, statefulset_controller
 from clusterproof.models.kubernetes.components.endpoints import really_ready

@@ -5,8 +5,6 @@ because that action could otherwise hide its own damage.
 Source: the project's own; see docs/adr/own-actions.md.
 """
 
-from __future__ import annotations
-
 from clusterproof.models.kubernetes.components.lost_zones import nodes_in_zone_of
 from clusterproof.models.kubernetes.state import Cluster, DrainState
 from clusterproof.models.kubernetes.state.names import NodeId

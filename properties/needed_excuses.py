@@ -1,7 +1,5 @@
 """Tells which workloads would fail without their excuse. Many have one in `excuses.py`, and recover all the same."""
 
-from __future__ import annotations
-
 from itertools import islice
 
 from clusterproof import Claims, claim, eventually_always

@@ -3,8 +3,6 @@
 Source: https://kubernetes.io/docs/concepts/architecture/nodes/, https://kubernetes.io/docs/concepts/workloads/pods/disruptions/
 """
 
-from __future__ import annotations
-
 from clusterproof import Claims, StepInfo, Whenever, always, claim, leads_to, step
 from clusterproof.equal_names import ignores_names
 from clusterproof.models.kubernetes.components.disruption_controller import budgets_of

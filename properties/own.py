@@ -6,8 +6,6 @@ and a proof for that group is one for the cluster.
 Source: the project's own; see docs/guides/test-in-pytest.md.
 """
 
-from __future__ import annotations
-
 from collections.abc import Callable, Sequence
 from typing import Any, Literal, NamedTuple, Self
 

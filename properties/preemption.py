@@ -3,8 +3,6 @@
 Source: https://kubernetes.io/docs/concepts/scheduling-eviction/pod-priority-preemption/
 """
 
-from __future__ import annotations
-
 from clusterproof import Claims, StepInfo, claim, eventually_always, step
 from clusterproof.models.kubernetes.components.preemption import candidates
 from clusterproof.models.kubernetes.components.scheduler import priority_of

@@ -4,8 +4,6 @@ Only a cluster with a test's own actions needs this part of the property, becaus
 kubelet does. Source: https://kubernetes.io/docs/tasks/debug/debug-cluster/#cluster-failure-modes
 """
 
-from __future__ import annotations
-
 from collections.abc import Sequence
 from typing import Any
 

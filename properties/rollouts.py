@@ -4,8 +4,6 @@ Both apply to Deployments with progressDeadlineSeconds in their manifest. Source
 https://kubernetes.io/docs/concepts/workloads/controllers/deployment/#failed-deployment
 """
 
-from __future__ import annotations
-
 from clusterproof import Claims, Whenever, always, claim, leads_to
 from clusterproof.models.kubernetes.components import deployment_controller
 from clusterproof.models.kubernetes.components.endpoints import really_ready

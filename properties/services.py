@@ -3,8 +3,6 @@
 Source: https://kubernetes.io/docs/concepts/services-networking/service/, KEP-1669, KEP-1672
 """
 
-from __future__ import annotations
-
 from clusterproof import Claims, StepInfo, always, always_eventually, claim, eventually_always, step
 from clusterproof.equal_names import ignores_names
 from clusterproof.models.kubernetes.components.endpoints import entry_ports, is_answered, live_endpoints, port_targets

@@ -3,8 +3,6 @@
 Source: the project's own; see models/kubernetes/setup/initial/shares.py for what follows from it.
 """
 
-from __future__ import annotations
-
 from typing import Any
 
 from clusterproof import Claims, Property, always, claim

@@ -5,8 +5,6 @@ own action does to it. So the loss then excuses only the pods that it keeps from
 Source: the project's own; see docs/adr/own-actions.md.
 """
 
-from __future__ import annotations
-
 from collections.abc import Collection
 
 from clusterproof import Claims, claim

@@ -3,8 +3,6 @@
 Source: https://etcd.io/docs/v3.6/learning/api_guarantees/, https://kubernetes.io/docs/reference/using-api/api-concepts/
 """
 
-from __future__ import annotations
-
 from collections.abc import Callable
 from typing import Any
 

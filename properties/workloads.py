@@ -3,8 +3,6 @@
 Source: https://kubernetes.io/docs/concepts/workloads/controllers/deployment/
 """
 
-from __future__ import annotations
-
 from clusterproof import Claims, StepInfo, claim, eventually_always, step
 from clusterproof.equal_names import ignores_names
 from clusterproof.models.kubernetes.components import deployment_controller, ownership

@@ -1,7 +1,5 @@
 """Advice for the Python exceptions that beginners of the language meet."""
 
-from __future__ import annotations
-
 import re
 from typing import Any
 

@@ -1,7 +1,5 @@
 """Properties: functions that yield claims about a system."""
 
-from __future__ import annotations
-
 import inspect
 import typing
 from collections.abc import Callable, Iterator, Sequence

@@ -1,7 +1,5 @@
 """Map, Table and SetOf: collections with a fixed set of ids. They are immutable values that actions can assign to."""
 
-from __future__ import annotations
-
 from collections.abc import Callable, Iterable, Iterator, Mapping
 from collections.abc import Set as AbstractSet
 from typing import TYPE_CHECKING, NoReturn

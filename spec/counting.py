@@ -8,8 +8,6 @@ depends only on the number, not on which pods were active, so its decision tree 
 docs/adr/learned-engine.md.
 """
 
-from __future__ import annotations
-
 import dis
 import enum
 from collections.abc import Callable, Hashable, Iterable

@@ -4,8 +4,6 @@ attrs compiles a `__repr__` for each class that has none, which takes as long as
 command loads hundreds of classes before it can start.
 """
 
-from __future__ import annotations
-
 from functools import partial
 from reprlib import recursive_repr
 from typing import TYPE_CHECKING, Any

@@ -1,7 +1,5 @@
 """What the lower layers of the language need to know of an `Action`, which calls them and so cannot be imported."""
 
-from __future__ import annotations
-
 from collections.abc import Callable, Sequence
 from functools import lru_cache
 from typing import Any, Protocol

@@ -1,7 +1,5 @@
 """Lets `help()` show the docstring below an assignment, which Python discards and only editors read."""
 
-from __future__ import annotations
-
 import inspect
 import re
 from pathlib import Path

@@ -1,7 +1,5 @@
 """Marks equivariant functions: renaming interchangeable ids in the state only renames their result."""
 
-from __future__ import annotations
-
 from collections.abc import Callable, Mapping, Sequence
 from functools import partial, wraps
 from typing import Any, Self, cast

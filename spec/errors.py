@@ -1,7 +1,5 @@
 """Errors for wrong specifications."""
 
-from __future__ import annotations
-
 import sys
 from contextvars import ContextVar
 

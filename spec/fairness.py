@@ -1,7 +1,5 @@
 """Fairness: the promise that an action, or one of several, happens eventually."""
 
-from __future__ import annotations
-
 import enum
 from typing import Any
 

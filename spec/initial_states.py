@@ -1,7 +1,5 @@
 """Lists the initial states that a generator gives, or a function that may choose."""
 
-from __future__ import annotations
-
 import math
 from collections.abc import Callable, Iterable, Iterator
 from functools import partial

@@ -3,8 +3,6 @@
 The kernel of the checker is such an interpreter. While it runs a function, the names of the language call it.
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterable
 from contextvars import ContextVar
 from typing import Any, Protocol

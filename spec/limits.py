@@ -1,7 +1,5 @@
 """What limits a proof: something that its search has left out, and that could break the property."""
 
-from __future__ import annotations
-
 from enum import Enum
 
 from clusterproof.data_classes import frozen

@@ -12,8 +12,6 @@ The state holds a history of calls and answers, and a property checks it:
 Source: Herlihy and Wing, "Linearizability: a correctness condition for concurrent objects".
 """
 
-from __future__ import annotations
-
 from collections.abc import Callable, Hashable
 from typing import Any, TypeVar
 

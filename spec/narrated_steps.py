@@ -1,7 +1,5 @@
 """`narrate`: a step describes itself in one line. The line is no part of the state or of the step's name."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator, Sequence
 from contextlib import contextmanager
 from contextvars import ContextVar

@@ -16,8 +16,6 @@ A message is an object of an @state class with the fields `sender` and `to`. Los
 faults, with a budget each: `System(components=[..., network], budgets={network.lose: 1})`.
 """
 
-from __future__ import annotations
-
 from collections.abc import Callable, Iterator
 from contextlib import contextmanager
 from contextvars import ContextVar

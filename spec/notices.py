@@ -1,7 +1,5 @@
 """Whatever the user is told beside a verdict, and where the reports say it."""
 
-from __future__ import annotations
-
 from collections.abc import Iterable
 from enum import Enum, auto
 from typing import NamedTuple

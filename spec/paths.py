@@ -1,7 +1,5 @@
 """Paths for messages and shared files."""
 
-from __future__ import annotations
-
 import os
 from pathlib import Path
 

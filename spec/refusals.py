@@ -1,7 +1,5 @@
 """The reasons why a call is not possible in a state, for `Machine.why_not`."""
 
-from __future__ import annotations
-
 import traceback
 from pathlib import Path
 from typing import Literal

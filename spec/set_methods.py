@@ -1,7 +1,5 @@
 """The named methods of Python's sets, for a class that has their operators, `add` and `discard`."""
 
-from __future__ import annotations
-
 from collections.abc import Iterable
 from typing import Any, cast
 

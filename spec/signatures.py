@@ -4,8 +4,6 @@ An annotation may name a class that is defined later, or only for type checkers.
 `inspect.signature` then raise NameError (PEP 649).
 """
 
-from __future__ import annotations
-
 import annotationlib
 import inspect
 from collections.abc import Callable, Mapping

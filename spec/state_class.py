@@ -1,7 +1,5 @@
 """State classes: frozen values. An action gets a draft of them that it can assign to."""
 
-from __future__ import annotations
-
 import functools
 import inspect
 from types import FunctionType

@@ -1,7 +1,5 @@
 """Takes the steps of a system one after the other, by the checker's own rules for timers, urgency and budgets."""
 
-from __future__ import annotations
-
 from collections.abc import Iterable, Iterator
 from functools import cached_property
 from typing import Any

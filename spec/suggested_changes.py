@@ -1,7 +1,5 @@
 """A change that a diagnosis suggests to the user, with the parts that reports need."""
 
-from __future__ import annotations
-
 import re
 from typing import Any, Self
 

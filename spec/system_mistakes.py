@@ -1,7 +1,5 @@
 """Refuses a `System` whose arguments cannot mean what was intended."""
 
-from __future__ import annotations
-
 from collections.abc import Iterable, Mapping
 from typing import Any, get_args
 

@@ -1,7 +1,5 @@
 """Special values: timers on the virtual clock, serial numbers that only grow, and flags that stay True."""
 
-from __future__ import annotations
-
 from collections.abc import Callable
 from typing import Annotated, Any, Final, NoReturn
 

@@ -1,7 +1,5 @@
 """Prints the generated parts of the manual, for .ci/fill_pages.py. The prose around them stands in the pages."""
 
-from __future__ import annotations
-
 import re
 from collections.abc import Iterable, Sequence
 

@@ -1,7 +1,5 @@
 """The tables and entries of docs/reference/codes.md, which `--explain` prints too."""
 
-from __future__ import annotations
-
 from textwrap import fill
 
 from clusterproof.checker.k8s.drill.reference.entries import entries

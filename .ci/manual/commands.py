@@ -1,7 +1,5 @@
 """The tables of docs/reference/commands.md, from the parser and from action.yml."""
 
-from __future__ import annotations
-
 import argparse
 from pathlib import Path
 

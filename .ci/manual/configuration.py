@@ -1,7 +1,5 @@
 """The tables of docs/reference/configuration.md, which `clusterproof list` and `clusterproof schema` print too."""
 
-from __future__ import annotations
-
 import re
 from collections.abc import Mapping
 

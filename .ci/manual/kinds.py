@@ -1,7 +1,5 @@
 """The table of docs/reference/operator-kinds.md."""
 
-from __future__ import annotations
-
 import re
 
 from clusterproof.models.kubernetes.manifests.operator_kinds.table import OperatorKind, table_of

@@ -1,7 +1,5 @@
 """What differs between a command, a check file and a test, which all run `prove` or `explore`."""
 
-from __future__ import annotations
-
 from collections.abc import Collection, Sequence
 from contextlib import AbstractContextManager, nullcontext
 from typing import TYPE_CHECKING, Protocol

@@ -1,7 +1,5 @@
 """The updates that the trials of one command play, within its time."""
 
-from __future__ import annotations
-
 from collections.abc import Sequence
 
 from attrs import Factory

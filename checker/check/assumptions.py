@@ -1,7 +1,5 @@
 """The assumptions that all verdicts of a system share, and the `cover` marks that it declares."""
 
-from __future__ import annotations
-
 from collections.abc import Callable
 from functools import lru_cache
 from typing import Any

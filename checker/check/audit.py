@@ -5,8 +5,6 @@ alone need no audit. Nor do they test that a goal is unreachable, that a propert
 fairness of an abstract system is kept. If a time limit or Ctrl-C ends them, the proofs stay.
 """
 
-from __future__ import annotations
-
 import math
 import random
 from collections.abc import Mapping, Sequence

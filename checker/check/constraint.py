@@ -3,8 +3,6 @@
 A constraint may exclude all initial states, or cut off every execution so that none can violate liveness.
 """
 
-from __future__ import annotations
-
 import contextlib
 from collections.abc import Sequence
 from typing import Any

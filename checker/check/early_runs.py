@@ -4,8 +4,6 @@ The runs are the same each time. Their counterexamples are shortened, but may no
 checkpoints and a bound on the depth turn them off.
 """
 
-from __future__ import annotations
-
 import math
 from collections.abc import Sequence
 

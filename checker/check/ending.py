@@ -4,8 +4,6 @@ A property may have several parts and claims, and the engines look for a counter
 them all in a moment. A large one would go on for a part that holds, although no verdict can change any more.
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterable, Sequence
 
 import attrs

@@ -4,8 +4,6 @@ A clock that jumps tries a fault or a slow step only when something is due. So i
 A clock that ticks ends every timer of one second, although a loop with shorter rounds may start it again in time.
 """
 
-from __future__ import annotations
-
 from collections.abc import Callable, Iterator, Sequence
 
 from clusterproof.checker.check.single_faults import Results

@@ -5,8 +5,6 @@ Such a fault is tried here instead, in the plain states and in a fixed order. Th
 something, and the answer is the same after every engine.
 """
 
-from __future__ import annotations
-
 from collections import deque
 from collections.abc import Collection, Iterator
 

@@ -1,7 +1,5 @@
 """Collects the limits of proofs: those that a system declares, and those that the code of a specification shows."""
 
-from __future__ import annotations
-
 from collections.abc import Collection, Iterable
 from typing import Any
 

@@ -1,7 +1,5 @@
 """Finds code that takes the entries of a `Bag` or a `Fifo` for messages. They are pairs and queues."""
 
-from __future__ import annotations
-
 import ast
 from collections.abc import Iterator, Mapping
 from typing import Any, get_args

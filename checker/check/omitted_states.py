@@ -1,7 +1,5 @@
 """Downgrades verdicts to UNDETERMINED if they may be wrong in initial states that the system omits."""
 
-from __future__ import annotations
-
 from functools import partial
 
 from clusterproof.checker.results.evidence import Kind, Source

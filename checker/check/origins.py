@@ -1,7 +1,5 @@
 """Follows an expression of a user's functions back to where its value comes from, without running them."""
 
-from __future__ import annotations
-
 import ast
 from collections.abc import Callable, Iterable, Iterator
 from pathlib import Path

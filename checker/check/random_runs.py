@@ -1,7 +1,5 @@
 """Seeded random runs for the properties that no search has decided. They can refute, and prove nothing."""
 
-from __future__ import annotations
-
 import random
 from collections.abc import Iterator, Sequence
 from contextlib import suppress

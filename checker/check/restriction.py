@@ -1,7 +1,5 @@
 """Restricts a system for a search, by other values in its initial states, and undoes that in the executions found."""
 
-from __future__ import annotations
-
 from collections.abc import Mapping
 from copy import copy
 

@@ -1,7 +1,5 @@
 """Calls the functions of a system again in the states of an earlier search, as long as each is of interest."""
 
-from __future__ import annotations
-
 from collections.abc import Callable, Iterable, Sequence
 from types import FunctionType
 from typing import Any

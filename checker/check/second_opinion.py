@@ -4,8 +4,6 @@ It replays each counterexample, repeats proofs of up to about 1,000 states, and 
 finds between two timers is REFUTED. If it contradicts a verdict in another way, that verdict is disputed.
 """
 
-from __future__ import annotations
-
 import math
 from collections.abc import Callable, Hashable, Iterator, Mapping, Sequence
 from functools import partial

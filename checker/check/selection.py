@@ -1,7 +1,5 @@
 """Selects the property instances to check, and turns their answers into results."""
 
-from __future__ import annotations
-
 import difflib
 from collections.abc import Callable, Iterable, Sequence
 from typing import Any

@@ -3,8 +3,6 @@
 A search that is too large with all faults together may end in seconds for each fault alone.
 """
 
-from __future__ import annotations
-
 from collections import Counter
 from collections.abc import Callable, Collection, Iterable, Iterator, Sequence
 

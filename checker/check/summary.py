@@ -1,7 +1,5 @@
 """The counts, warnings and assumptions that searches produce besides their answers."""
 
-from __future__ import annotations
-
 import attrs
 
 from clusterproof.checker.results.result import Exploration, SearchCounts

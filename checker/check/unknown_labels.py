@@ -1,7 +1,5 @@
 """Finds properties that compare a process only with labels that it does not have, and so can never fail."""
 
-from __future__ import annotations
-
 import ast
 from collections.abc import Iterator, Sequence
 from enum import Enum

@@ -4,8 +4,6 @@ A command loads its job late, so that `--help` stays quick. A mistake of the use
 one line without a traceback.
 """
 
-from __future__ import annotations
-
 import atexit
 import gc
 import os

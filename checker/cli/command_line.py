@@ -1,7 +1,5 @@
 """Runs a command line and returns an exit code. Errors become one line, never a traceback."""
 
-from __future__ import annotations
-
 import argparse
 import importlib
 import os

@@ -1,7 +1,5 @@
 """`--explain CODE`: prints what a code of a report means."""
 
-from __future__ import annotations
-
 import sys
 from collections.abc import Iterator, Sequence
 from textwrap import fill

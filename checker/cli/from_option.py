@@ -1,7 +1,5 @@
 """The option `--from`, which names the earlier version: a git revision, a folder, a file, a dump or the cluster."""
 
-from __future__ import annotations
-
 import argparse
 import os
 import shutil

@@ -1,7 +1,5 @@
 """The texts of `--help` around the options: examples and exit codes."""
 
-from __future__ import annotations
-
 DESCRIPTION = """\
   clusterproof prove    Does every workload in this folder recover from each event?
   clusterproof drill    Which Services go down meanwhile, and for how long?

@@ -1,7 +1,5 @@
 """The parsed arguments as records, which a command evolves for each target, environment and version."""
 
-from __future__ import annotations
-
 import argparse
 from collections.abc import Sequence
 from typing import Any

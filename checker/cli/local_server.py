@@ -4,8 +4,6 @@ They listen only on 127.0.0.1. Other sites can reach that address by DNS rebindi
 right Host header, and a secret token.
 """
 
-from __future__ import annotations
-
 import json
 import secrets
 import sys

@@ -1,7 +1,5 @@
 """The job of `clusterproof prove` in one environment: its selection, the change of `--from`, and its report."""
 
-from __future__ import annotations
-
 import argparse
 from collections.abc import Sequence
 from typing import TYPE_CHECKING

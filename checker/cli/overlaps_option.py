@@ -1,7 +1,5 @@
 """`clusterproof explore --overlaps`: the outages that need two events."""
 
-from __future__ import annotations
-
 import sys
 from contextlib import closing
 from pathlib import Path

@@ -1,7 +1,5 @@
 """The input of `prove`, `explore` and `drill`: the paths that the user has typed, or else the nearest one."""
 
-from __future__ import annotations
-
 import argparse
 import os
 import sys

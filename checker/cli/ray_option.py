@@ -1,7 +1,5 @@
 """The option that sends the searches of a check, or the simulations of a drill, to a Ray cluster."""
 
-from __future__ import annotations
-
 import argparse
 import re
 from collections.abc import Callable, Iterator

@@ -1,7 +1,5 @@
 """The arguments that say how `prove` and `explore` search, and the record that each command makes of them."""
 
-from __future__ import annotations
-
 import argparse
 from pathlib import Path
 from typing import TYPE_CHECKING

@@ -1,7 +1,5 @@
 """Runs `explore` on several targets, one after the other, with one exit code and one file of `--junit`."""
 
-from __future__ import annotations
-
 from collections.abc import Callable, Sequence
 from pathlib import Path
 

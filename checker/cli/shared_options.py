@@ -1,7 +1,5 @@
 """The options that `drill`, `check` and `explore` share, and the forms that many options have."""
 
-from __future__ import annotations
-
 import argparse
 
 from clusterproof.checker.reports.output_options import OutputOptions

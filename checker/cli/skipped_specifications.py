@@ -3,8 +3,6 @@
 They are recognized by their text, because only a file that the user has named may run.
 """
 
-from __future__ import annotations
-
 import re
 import shlex
 import sys

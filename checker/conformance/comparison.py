@@ -1,7 +1,5 @@
 """Compares a value from the code under test with a value of the specification."""
 
-from __future__ import annotations
-
 import enum
 import typing
 from collections import deque

@@ -1,7 +1,5 @@
 """The class that users write to connect a specification with their code."""
 
-from __future__ import annotations
-
 from collections.abc import Callable
 from typing import Any
 

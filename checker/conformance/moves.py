@@ -1,7 +1,5 @@
 """Matches the methods of a driver with the actions of a specification."""
 
-from __future__ import annotations
-
 import inspect
 import re
 from collections import Counter

@@ -1,7 +1,5 @@
 """The test oracle. It tracks all states that explain the answers so far, so the code may be nondeterministic."""
 
-from __future__ import annotations
-
 from collections.abc import Iterable, Iterator, Sequence
 from typing import Any, NamedTuple
 

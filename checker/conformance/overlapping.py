@@ -3,8 +3,6 @@
 Source: M. Herlihy and J. Wing, "Linearizability: A Correctness Condition for Concurrent Objects" (TOPLAS 1990).
 """
 
-from __future__ import annotations
-
 import asyncio
 import contextlib
 import inspect

@@ -1,7 +1,5 @@
 """`conforms` and its phases: stored failures, pairs of steps, random runs, and overlapping calls."""
 
-from __future__ import annotations
-
 import asyncio
 import contextlib
 import json

@@ -1,7 +1,5 @@
 """Lets Hypothesis draw long runs, and shrink one that fails."""
 
-from __future__ import annotations
-
 import contextlib
 import random
 from collections.abc import Sequence

@@ -1,7 +1,5 @@
 """The reports of a failed and of a passed conformance test."""
 
-from __future__ import annotations
-
 from collections import Counter
 from collections.abc import Iterator, Sequence
 from typing import Any

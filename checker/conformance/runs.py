@@ -1,7 +1,5 @@
 """One run: a new driver gets calls one after the other, and the oracle checks each answer."""
 
-from __future__ import annotations
-
 import contextlib
 from collections.abc import Callable, Iterable, Iterator, Sequence
 

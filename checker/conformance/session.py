@@ -1,7 +1,5 @@
 """Calls the methods of one driver, and tells answers, refusals, exceptions and hangs apart."""
 
-from __future__ import annotations
-
 import asyncio
 import contextlib
 import inspect

@@ -4,8 +4,6 @@ Everything is drawn from Booleans. Hypothesis mixes constants from the source of
 Reading them is slow, and a seed would give other walks in a process that has loaded other modules.
 """
 
-from __future__ import annotations
-
 from collections.abc import Callable, Sequence
 from concurrent.futures import ThreadPoolExecutor
 from itertools import cycle, islice

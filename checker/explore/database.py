@@ -4,8 +4,6 @@ The names of the steps are stored, so a counterexample survives changes of the s
 longer possible, or violate nothing.
 """
 
-from __future__ import annotations
-
 import json
 from collections.abc import Iterable, Iterator, Mapping
 from typing import Any

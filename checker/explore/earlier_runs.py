@@ -1,7 +1,5 @@
 """Tries the counterexamples of earlier runs again, before the random search."""
 
-from __future__ import annotations
-
 from clusterproof.checker.explore.database import StoredCounterexample
 from clusterproof.checker.explore.exploration import Exploration
 from clusterproof.checker.explore.findings import Finding

@@ -1,7 +1,5 @@
 """Lets Hypothesis find, shrink and remember an example on which a function fails."""
 
-from __future__ import annotations
-
 from collections.abc import Callable
 from contextlib import suppress
 

@@ -1,7 +1,5 @@
 """The options of a random search, from the command or the test to the walks and scenarios."""
 
-from __future__ import annotations
-
 from collections.abc import Callable
 
 from attrs import evolve, field

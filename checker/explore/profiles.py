@@ -1,7 +1,5 @@
 """The profiles of a random search, which are named like those of Hypothesis."""
 
-from __future__ import annotations
-
 import secrets
 from collections.abc import Mapping
 

@@ -1,7 +1,5 @@
 """Adds up the coverage of the walks in one scope, and estimates the number of states that they missed."""
 
-from __future__ import annotations
-
 from collections import Counter, deque
 from collections.abc import Collection
 

@@ -4,8 +4,6 @@ So the number of cores changes no result, except how far a search gets within it
 forked, because systems cannot be pickled. Where forking is not possible (see `processes`), one core is used.
 """
 
-from __future__ import annotations
-
 import multiprocessing
 import os
 import threading

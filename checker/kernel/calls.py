@@ -1,7 +1,5 @@
 """Calls functions on a copy of a state, and gives `require`, `choose`, assignments and `Table.add` their meaning."""
 
-from __future__ import annotations
-
 import typing
 from collections.abc import Callable, Iterable, Sequence
 from typing import Any

@@ -1,7 +1,5 @@
 """The graph of the states that the kernel has visited, with the values of the properties in them."""
 
-from __future__ import annotations
-
 import heapq
 import random
 from collections import deque

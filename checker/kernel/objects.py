@@ -1,7 +1,5 @@
 """States as plain objects: instances of the user's own classes, dicts for Maps and Tables, and sets for SetOf."""
 
-from __future__ import annotations
-
 import copy
 import dataclasses
 import dis

@@ -1,7 +1,5 @@
 """Decides every kind of property on a graph. An incomplete graph can show violations, but not their absence."""
 
-from __future__ import annotations
-
 from collections import Counter
 from collections.abc import Callable, Collection, Iterable, Iterator
 from typing import Any, NamedTuple

@@ -5,8 +5,6 @@ one. During that second it is *late*: it still shows one second, and runs out be
 Whole seconds from a test's own clock count as exact; fractions, dates and Unix times come from a real clock.
 """
 
-from __future__ import annotations
-
 import math
 import sys
 from collections.abc import Iterable, Iterator

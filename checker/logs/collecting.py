@@ -1,7 +1,5 @@
 """Collects events from `logging` while a test runs."""
 
-from __future__ import annotations
-
 import logging
 from collections.abc import Callable, Iterator, Mapping, Sequence
 from typing import Any

@@ -1,7 +1,5 @@
 """The event that a line of a log describes."""
 
-from __future__ import annotations
-
 import enum
 from collections.abc import Mapping, Sequence
 from typing import Any, Final

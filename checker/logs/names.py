@@ -1,7 +1,5 @@
 """Finds the calls that match an event, and rejects names that the specification does not have."""
 
-from __future__ import annotations
-
 from collections.abc import Iterable, Mapping
 from typing import Any
 

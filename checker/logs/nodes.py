@@ -1,7 +1,5 @@
 """A node of the search: a state, a position in the log, and the path that led there."""
 
-from __future__ import annotations
-
 from collections.abc import Hashable
 from typing import Any, NamedTuple
 

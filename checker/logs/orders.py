@@ -4,8 +4,6 @@ Each event is an interval in the order, and comes after all events that end befo
 and are freed with the last position that refers to them.
 """
 
-from __future__ import annotations
-
 import math
 from collections.abc import Iterable, Iterator, Sequence
 from typing import Literal, NamedTuple

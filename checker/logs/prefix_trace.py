@@ -1,7 +1,5 @@
 """The longest explained prefix of a log, as a trace."""
 
-from __future__ import annotations
-
 from typing import Any
 
 import attrs

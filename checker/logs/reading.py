@@ -4,8 +4,6 @@ In a line with only `start` or only `end`, `time` supplies the missing one. A ca
 if it has no `end`, `ok`, `result` or `after`. Unknown keys are ignored, and the report names them.
 """
 
-from __future__ import annotations
-
 import contextlib
 import dataclasses
 import difflib

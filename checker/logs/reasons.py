@@ -1,7 +1,5 @@
 """Explains why a line cannot happen, in the states that came nearest to allowing it."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator, Sequence
 from typing import Any
 

@@ -4,8 +4,6 @@ Nodes are grouped by the number of lines that they explain. Depth-first search f
 drop old alternatives. Breadth-first search drops nothing that it needs, so it can show that there is no explanation.
 """
 
-from __future__ import annotations
-
 from collections import deque
 from collections.abc import Collection, Hashable, Iterable
 

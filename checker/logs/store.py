@@ -1,7 +1,5 @@
 """Keeps the events of a log in a temporary file, so that they can be sorted and read again in bounded memory."""
 
-from __future__ import annotations
-
 import json
 import sqlite3
 from collections.abc import Iterable, Iterator

@@ -1,7 +1,5 @@
 """The successors of a node: after a call of the log, or after a step that the log does not show."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator, Mapping, Sequence
 from typing import Any
 

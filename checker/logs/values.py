@@ -3,8 +3,6 @@
 `conforms` has the same rules for single values and for the members of sets.
 """
 
-from __future__ import annotations
-
 import enum
 import sys
 from collections.abc import Callable, Iterator, Mapping, Sequence

@@ -1,7 +1,5 @@
 """Validates a whole log: reads all its lines, chooses their order, and validates each of its parts."""
 
-from __future__ import annotations
-
 from collections import Counter
 from collections.abc import Iterable, Iterator, Sequence
 from contextlib import closing

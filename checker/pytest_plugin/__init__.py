@@ -10,8 +10,6 @@ pytest loads this module in every project where clusterproof is installed. So it
 check file.
 """
 
-from __future__ import annotations
-
 import logging
 import re
 import sys
@@ -28,7 +26,6 @@ from clusterproof.checker.testing.current_test import CurrentTest, running
 
 if TYPE_CHECKING:
     from clusterproof.checker.logs.collecting import EventLog
-    from clusterproof.checker.pytest_plugin.check_files import CheckFile
 
 SUFFIXES = (".clusterproof.yaml", ".clusterproof.yml")
 
@@ -66,7 +63,7 @@ def pytest_load_initial_conftests(early_config: pytest.Config) -> None:
     early_config.add_cleanup(lambda: sys.meta_path.remove(finder) if finder in sys.meta_path else None)
 
 
-def pytest_collect_file(file_path: Path, parent: pytest.Collector) -> CheckFile | None:
+def pytest_collect_file(file_path: Path, parent: pytest.Collector) -> pytest.File | None:
     """Collect a check file."""
     if not (file_path.name.endswith(SUFFIXES) or _declares_sources(file_path)):
         return None

@@ -1,7 +1,5 @@
 """Drills in pytest: an item for each Service and each event."""
 
-from __future__ import annotations
-
 from collections.abc import Collection, Iterator
 from functools import cached_property, partial
 from typing import Any

@@ -1,7 +1,5 @@
 """Where tests save their traces."""
 
-from __future__ import annotations
-
 from pathlib import Path
 
 import pytest

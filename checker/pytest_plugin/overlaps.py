@@ -1,7 +1,5 @@
 """Overlaps in pytest: an item for each Service, and for each workload that has none."""
 
-from __future__ import annotations
-
 from collections.abc import Callable, Iterator
 from functools import cache
 from pathlib import Path

@@ -1,7 +1,5 @@
 """Makes names safe to print: a specification, or a trace file from elsewhere, may contain anything."""
 
-from __future__ import annotations
-
 import re
 from collections.abc import Iterator
 from itertools import chain, count

@@ -1,7 +1,5 @@
 """The words for the fixes of a finding, and for what their trial has shown."""
 
-from __future__ import annotations
-
 from collections.abc import Sequence
 
 from clusterproof.checker.results.trace import Trace

@@ -1,7 +1,5 @@
 """A trace as a Mermaid sequence diagram with a lane for each component or process, for pull requests."""
 
-from __future__ import annotations
-
 import re
 from collections.abc import Iterable, Iterator
 

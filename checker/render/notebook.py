@@ -1,7 +1,5 @@
 """Results and traces as HTML for notebooks. Texts are in `pre` and in images, where no notebook looks for formulas."""
 
-from __future__ import annotations
-
 from base64 import b64encode
 from html import escape
 

@@ -1,7 +1,5 @@
 """Phrases that all formats of a trace share, already safe to print."""
 
-from __future__ import annotations
-
 import re
 from collections.abc import Mapping
 

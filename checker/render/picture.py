@@ -1,7 +1,5 @@
 """Writes a graph to files: always as DOT, and as pictures if a program can draw them."""
 
-from __future__ import annotations
-
 import os
 import shutil
 import subprocess

@@ -1,7 +1,5 @@
 """Short names for the objects of a cluster in sentences: `web` instead of `Deployment/shop/web`."""
 
-from __future__ import annotations
-
 import re
 from collections import Counter
 from collections.abc import Collection, Mapping

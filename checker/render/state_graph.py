@@ -1,7 +1,5 @@
 """A graph of states for Graphviz to place, with a counterexample in red."""
 
-from __future__ import annotations
-
 from collections.abc import Iterable, Sequence
 
 import graphviz  # type: ignore[import-untyped]

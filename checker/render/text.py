@@ -1,7 +1,5 @@
 """A trace as text for the terminal: headline, steps with their changes, what was expected and what happened."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator, Sequence
 from textwrap import wrap
 

@@ -1,7 +1,5 @@
 """What a command line says about the report of `prove`, `explore` or `drill`."""
 
-from __future__ import annotations
-
 from collections.abc import Mapping, Sequence
 from pathlib import Path
 

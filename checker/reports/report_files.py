@@ -1,7 +1,5 @@
 """Files for browsers and other programs from `drill`, `check` and `explore`, each with its option and writer."""
 
-from __future__ import annotations
-
 import importlib
 import json
 from collections.abc import Callable, Mapping, Sequence

@@ -1,7 +1,5 @@
 """Paths relative to the user's repository, independent of the current folder."""
 
-from __future__ import annotations
-
 import os
 import re
 from collections.abc import Sequence

@@ -1,7 +1,5 @@
 """Phrases that several commands print."""
 
-from __future__ import annotations
-
 import os
 from pathlib import Path
 

@@ -1,7 +1,5 @@
 """Renders the sources that a check file declares. Nothing is guessed: no environment, no variant and no values."""
 
-from __future__ import annotations
-
 import os
 import re
 import shutil

@@ -1,7 +1,5 @@
 """Recognises environments and clusters by the names of folders and values files, and chooses one."""
 
-from __future__ import annotations
-
 import re
 from collections import Counter
 from collections.abc import Collection, Iterable, Mapping

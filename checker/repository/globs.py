@@ -1,7 +1,5 @@
 """Matches paths against patterns in which `**` stands for any number of folders."""
 
-from __future__ import annotations
-
 import os
 import re
 from collections.abc import Sequence

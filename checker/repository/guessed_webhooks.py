@@ -4,8 +4,6 @@ Where the guess makes a webhook see a workload, that namespace is exempted, so t
 workload that escapes a webhook in this way, or through the guess itself, gets a limit.
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterator, Mapping, Sequence
 
 from clusterproof.checker.repository.made_up_namespaces import ADVICE, limit_of, with_value, workloads_of_unit

@@ -3,8 +3,6 @@
 Source: https://kubectl.docs.kubernetes.io/references/kustomize/kustomization/
 """
 
-from __future__ import annotations
-
 import os
 import re
 from collections.abc import Callable, Iterator, Sequence

@@ -9,8 +9,6 @@ kustomize keeps its own load restrictions, and refuses any path that has not pas
 Environments share most of their builds. So the copy is first only planned, and written if no equal one was built.
 """
 
-from __future__ import annotations
-
 import json
 import os
 import re

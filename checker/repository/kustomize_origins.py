@@ -1,7 +1,5 @@
 """Finds the file from which kustomize made an object, and the overlays that change its fields."""
 
-from __future__ import annotations
-
 import os
 import re
 from collections.abc import Iterator, Mapping, Sequence

@@ -4,8 +4,6 @@ kustomize follows YAML 1.2, so `on` and `yes` are text. A key beats a merge key 
 is no string fails the build. Source: go.yaml.in/yaml/v3/decode.go, as kustomize 5.8 uses it
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 from contextlib import suppress
 from typing import Any

@@ -4,8 +4,6 @@ Such a namespace cuts the ties between a unit and the other units. A tie that po
 its absence refutes nothing. A cut tie may also hide a flaw, so each one limits the proofs of its workload.
 """
 
-from __future__ import annotations
-
 import re
 from collections.abc import Iterable, Iterator, Sequence
 from functools import reduce

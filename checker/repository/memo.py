@@ -3,8 +3,6 @@
 Results are looked up by the content of their inputs. Rendered text may contain Secrets, so it stays in memory.
 """
 
-from __future__ import annotations
-
 import hashlib
 import os
 import shutil

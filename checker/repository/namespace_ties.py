@@ -1,7 +1,5 @@
 """What objects say about their namespace: which others they need beside them, and which they cannot stand beside."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator, Mapping, Sequence
 from functools import cached_property
 

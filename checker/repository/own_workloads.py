@@ -1,7 +1,5 @@
 """Tells the workloads of a repository from Flux's controllers, which `flux bootstrap` writes into it."""
 
-from __future__ import annotations
-
 from collections.abc import Iterable
 
 from clusterproof.checker.repository.units import Rendered

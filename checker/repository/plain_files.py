@@ -1,7 +1,5 @@
 """Separates manifests from the other YAML and JSON files of a folder, such as settings of tools and templates."""
 
-from __future__ import annotations
-
 import re
 from collections.abc import Collection, Iterator, Sequence
 from pathlib import Path

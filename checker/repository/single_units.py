@@ -1,7 +1,5 @@
 """Renders one kustomization or one file that the user names, and what its Flux and Argo CD objects deploy."""
 
-from __future__ import annotations
-
 from contextlib import closing
 from pathlib import Path
 

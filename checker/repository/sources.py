@@ -1,7 +1,5 @@
 """The sources of manifests that a check file declares. A guess proposes the same records."""
 
-from __future__ import annotations
-
 from collections.abc import Mapping, Sequence
 from pathlib import Path
 

@@ -1,7 +1,5 @@
 """Recognises another way to install the same workloads, such as a chart beside the plain manifests made from it."""
 
-from __future__ import annotations
-
 import re
 from collections.abc import Collection, Iterable, Mapping
 

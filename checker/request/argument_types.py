@@ -1,7 +1,5 @@
 """The types of the arguments with which a test describes a cluster. `python_arguments.py` reads them."""
 
-from __future__ import annotations
-
 from collections.abc import Iterable, Mapping, Sequence
 from os import PathLike
 from typing import Any, Literal, TypedDict

@@ -1,7 +1,5 @@
 """The keys of check files, each with its values as a JSON Schema: the parser and `clusterproof schema` use them."""
 
-from __future__ import annotations
-
 from collections.abc import Callable, Collection, Mapping
 from typing import Any, get_args
 

@@ -1,7 +1,5 @@
 """Which environments a request covers. Commands and tests ask here, so that they cover the same ones."""
 
-from __future__ import annotations
-
 from collections.abc import Callable, Iterator, Mapping, Sequence
 from pathlib import Path
 

@@ -1,7 +1,5 @@
 """Errors in what a user typed: one line that says what to write instead."""
 
-from __future__ import annotations
-
 import difflib
 from collections.abc import Iterable
 

@@ -1,7 +1,5 @@
 """The fields of manifests that a setting such as `--set deployment/web.replicas=4` overrides."""
 
-from __future__ import annotations
-
 from collections.abc import Iterable, Mapping
 from typing import Any
 

@@ -1,7 +1,5 @@
 """How the manifests have changed since a trace was written, for `replay`."""
 
-from __future__ import annotations
-
 import hashlib
 import re
 from collections.abc import Iterator, Mapping, Sequence

@@ -1,7 +1,5 @@
 """Merges what a check file and the options of a command line say. What comes later wins."""
 
-from __future__ import annotations
-
 from collections.abc import Iterable, Mapping
 
 import attrs

@@ -1,7 +1,5 @@
 """How the manifests of a request were rendered. A trace has this in place of their text, which may have passwords."""
 
-from __future__ import annotations
-
 from collections.abc import Callable, Collection, Iterator, Mapping
 from pathlib import Path
 from typing import TYPE_CHECKING, Self

@@ -1,7 +1,5 @@
 """The names that users write for objects: with or without the kind and the namespace, as reports and kubectl do."""
 
-from __future__ import annotations
-
 from collections.abc import Collection
 
 from clusterproof.checker.request.errors import UsageError, unknown

@@ -1,7 +1,5 @@
 """Ranges in settings: `workers=1..3` stands for three scopes."""
 
-from __future__ import annotations
-
 import itertools
 import math
 import re

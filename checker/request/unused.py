@@ -1,7 +1,5 @@
 """Finds the components and properties that a file defines and never uses. A proof then says less than it seems to."""
 
-from __future__ import annotations
-
 import ast
 import inspect
 from collections.abc import Iterator, Mapping

@@ -1,7 +1,5 @@
 """The summaries of what follows a check's proofs: random runs, the kernel, and searches between two timers."""
 
-from __future__ import annotations
-
 from typing import Any
 
 from clusterproof.data_classes import frozen

@@ -1,7 +1,5 @@
 """Whether the pods of each node or zone fit on the other nodes. This says nothing else about their recovery."""
 
-from __future__ import annotations
-
 from collections.abc import Mapping
 from enum import Enum
 from typing import Any, Literal

@@ -1,7 +1,5 @@
 """Takes every proof away that a dump contradicts. A counterexample stands in any case."""
 
-from __future__ import annotations
-
 from collections.abc import Sequence
 
 import attrs

@@ -1,7 +1,5 @@
 """Something that a dump shows, and that the first state of the model lacks."""
 
-from __future__ import annotations
-
 from collections.abc import Iterable
 from typing import Any, Self
 

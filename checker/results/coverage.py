@@ -1,7 +1,5 @@
 """The coverage of a random search, with an estimate of the states that it missed."""
 
-from __future__ import annotations
-
 from collections.abc import Mapping, Sequence
 from typing import Any
 

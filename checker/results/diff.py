@@ -1,7 +1,5 @@
 """An edit of the user's YAML, in the form that reports show."""
 
-from __future__ import annotations
-
 from enum import Enum
 
 from clusterproof.data_classes import frozen

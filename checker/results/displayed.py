@@ -1,7 +1,5 @@
 """Lets a record show itself in a notebook."""
 
-from __future__ import annotations
-
 from collections.abc import Callable
 from typing import Any, ClassVar
 

@@ -4,8 +4,6 @@ Baselines, traces, JSON and the ids of tests keep these names, and users may sti
 where it is read or written.
 """
 
-from __future__ import annotations
-
 from collections.abc import Callable, Iterable
 
 from attrs import evolve

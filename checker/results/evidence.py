@@ -4,8 +4,6 @@ No stage sets a verdict. It adds what it has seen, so a stage that doubts a proo
 found a counterexample, or which of the two has run first.
 """
 
-from __future__ import annotations
-
 from collections.abc import Sequence
 from enum import Enum, auto
 from typing import NamedTuple, Self

@@ -1,7 +1,5 @@
 """The few steps that cause an outage. The picture, the terminal and the page for browsers all show this record."""
 
-from __future__ import annotations
-
 from enum import Enum
 
 from clusterproof.data_classes import frozen

@@ -1,6 +1,4 @@
 """The names of the properties that answers refer to. Importing the properties themselves would load the model."""
 
-from __future__ import annotations
-
 CONVERGE = "replicas-converge"
 DRAIN = "drain-is-not-blocked"

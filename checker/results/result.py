@@ -1,7 +1,5 @@
 """The result of a check: a verdict for each property and object, the searches, and the assumptions."""
 
-from __future__ import annotations
-
 from collections.abc import Callable, Iterable, Mapping
 from typing import Any, Self
 

@@ -1,7 +1,5 @@
 """What a check of events has counted on the user's own nodes."""
 
-from __future__ import annotations
-
 from clusterproof.data_classes import frozen
 
 

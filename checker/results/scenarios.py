@@ -1,7 +1,5 @@
 """What the scenarios of a cluster as it is written have covered."""
 
-from __future__ import annotations
-
 from enum import Enum
 from typing import Any
 

@@ -1,7 +1,5 @@
 """Pods that fit no node for lack of resources. The picture, the terminal and the JSON all show this record."""
 
-from __future__ import annotations
-
 from collections.abc import Mapping
 
 from clusterproof.data_classes import frozen

@@ -1,7 +1,5 @@
 """Some states of a system with the steps between them, as `clusterproof graph` draws them."""
 
-from __future__ import annotations
-
 from clusterproof.data_classes import frozen
 
 

@@ -1,7 +1,5 @@
 """The number of calls of each function, for `--stats`."""
 
-from __future__ import annotations
-
 from collections.abc import Iterable, Sequence
 
 from attrs import evolve

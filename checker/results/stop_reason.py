@@ -1,7 +1,5 @@
 """The reasons why a search stops before it has seen all states."""
 
-from __future__ import annotations
-
 from enum import Enum
 from typing import Self
 

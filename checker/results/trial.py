@@ -1,7 +1,5 @@
 """The result of trying the fixes for a counterexample: the same check, on the patched manifests."""
 
-from __future__ import annotations
-
 from enum import Enum
 
 from clusterproof.data_classes import frozen

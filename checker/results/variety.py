@@ -1,7 +1,5 @@
 """The fields with the most different values. If a search cannot end, these tell the user what to make smaller."""
 
-from __future__ import annotations
-
 import math
 from collections.abc import Iterator
 

@@ -1,7 +1,5 @@
 """Verdicts, how they are combined, and their exit codes."""
 
-from __future__ import annotations
-
 from collections.abc import Iterable
 from enum import Enum
 from typing import Literal

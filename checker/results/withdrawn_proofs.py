@@ -1,7 +1,5 @@
 """Takes the proofs from a search that has missed states, or whose verdict something else has contradicted."""
 
-from __future__ import annotations
-
 import attrs
 
 from clusterproof.checker.results.evidence import Kind, Source

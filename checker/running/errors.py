@@ -1,7 +1,5 @@
 """Turns an exception into one line for the user, and an exit code."""
 
-from __future__ import annotations
-
 import os
 import sys
 import traceback

@@ -1,7 +1,5 @@
 """Combines properties that consist of several functions: one verdict for each name and object."""
 
-from __future__ import annotations
-
 from collections.abc import Sequence
 
 import attrs

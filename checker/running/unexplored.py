@@ -1,7 +1,5 @@
 """The result for a subject that nothing has searched."""
 
-from __future__ import annotations
-
 from clusterproof.checker.check.assumptions import assumptions_of
 from clusterproof.checker.check.obligations import Obligations
 from clusterproof.checker.check.selection import result_for

@@ -3,8 +3,6 @@
 `--hypothesis-show-statistics` prints the counts of a search. `max_examples` has no effect on it.
 """
 
-from __future__ import annotations
-
 import os
 import zlib
 

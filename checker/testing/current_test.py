@@ -1,7 +1,5 @@
 """What the pytest plugin knows about the running test. The plugin loads this in every project, so it imports little."""
 
-from __future__ import annotations
-
 from collections.abc import Callable, Iterator
 from contextlib import contextmanager
 from pathlib import Path

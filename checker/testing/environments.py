@@ -1,7 +1,5 @@
 """Lets a test ask its question in each environment of a folder or a check file."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 from contextlib import AbstractContextManager
 

@@ -1,7 +1,5 @@
 """The page on which a browser shows the counterexamples of a test, step by step."""
 
-from __future__ import annotations
-
 from collections.abc import Sequence
 from pathlib import Path
 from typing import Any

@@ -1,7 +1,5 @@
 """Rewrites the options that a drill's report recommends as the arguments of `drill()`."""
 
-from __future__ import annotations
-
 import re
 
 from clusterproof.checker.testing.own_files import DRILL_PAGE

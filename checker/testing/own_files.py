@@ -1,7 +1,5 @@
 """The folder and the pages that belong to a test."""
 
-from __future__ import annotations
-
 import itertools
 import tempfile
 import zlib

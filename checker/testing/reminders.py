@@ -1,7 +1,5 @@
 """The warnings of tests that pass, and those for environments that a test does not cover."""
 
-from __future__ import annotations
-
 import warnings
 from collections.abc import Sequence
 

@@ -1,7 +1,5 @@
 """The searches that return their result instead of failing a test. They ask what `check` and `explore` ask."""
 
-from __future__ import annotations
-
 from collections.abc import Callable
 from functools import wraps
 from typing import Any

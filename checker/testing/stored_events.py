@@ -1,7 +1,5 @@
 """Tests compare the events of a result with the names that files have, such as `upgrade`."""
 
-from __future__ import annotations
-
 from attrs import evolve
 
 from clusterproof.checker.results.cell import EventCell

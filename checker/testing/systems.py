@@ -1,7 +1,5 @@
 """The system that a test describes with the keys of a check file."""
 
-from __future__ import annotations
-
 from collections.abc import Iterable, Mapping, Sequence
 from types import FunctionType
 from typing import Any

@@ -4,8 +4,6 @@ Faults, repairs and users act only at moments when a timer is due. In the whole 
 in one group, and the next one can affect another group when that timer is due. A group alone lacks this moment.
 """
 
-from __future__ import annotations
-
 import math
 from collections.abc import Iterable
 

@@ -1,6 +1,4 @@
 """The names of built-in properties that the model refers to. It may not import the properties themselves."""
 
-from __future__ import annotations
-
 SURVIVE = "running-workloads-survive-control-plane-loss"
 AVAILABLE = "service-available"

@@ -1,7 +1,5 @@
 """Messages that say what to write in a scenario. They are texts that also carry their proposals as data."""
 
-from __future__ import annotations
-
 import json
 from typing import Any
 

@@ -1,7 +1,5 @@
 """Starts the operator of a scenario, and takes its reference run."""
 
-from __future__ import annotations
-
 from collections.abc import Sequence
 from functools import partial
 from typing import Any, NamedTuple

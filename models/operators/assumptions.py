@@ -1,7 +1,5 @@
 """The assumptions of the verdicts about an operator. The first screen shows the specific ones."""
 
-from __future__ import annotations
-
 import re
 from collections.abc import Iterator
 

@@ -1,7 +1,5 @@
 """Turns the arguments of `operator_system` into the steps of the user and the cluster at the start."""
 
-from __future__ import annotations
-
 from collections.abc import Collection, Iterator, Sequence
 from pathlib import Path
 

@@ -1,7 +1,5 @@
 """The custom kinds of a check: those in `crds`, those that the operator defines, and made-up ones for the rest."""
 
-from __future__ import annotations
-
 import json
 import re
 from collections.abc import Collection, Iterable, Sequence

@@ -1,7 +1,5 @@
 """Chooses the results of an operator's tests on invented answers, so that its first run does its work."""
 
-from __future__ import annotations
-
 from collections.abc import Callable
 from typing import NamedTuple
 

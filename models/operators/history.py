@@ -1,7 +1,5 @@
 """Recovers the requests and objects behind the steps of a trace, to repeat it on a real server."""
 
-from __future__ import annotations
-
 from collections.abc import Sequence
 from typing import Any, NamedTuple
 

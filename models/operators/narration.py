@@ -1,7 +1,5 @@
 """Describes a move as a line and arrows of a trace, and a world as objects with fields."""
 
-from __future__ import annotations
-
 import ast
 import json
 import textwrap

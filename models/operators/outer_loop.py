@@ -2,8 +2,6 @@
 
 # ruff: noqa: SLF001
 # pyright: reportPrivateUsage=false
-from __future__ import annotations
-
 import asyncio
 from collections.abc import Generator
 from contextlib import contextmanager

@@ -1,7 +1,5 @@
 """Follows the advice of a message in trial runs, so that one message names all that a scenario lacks."""
 
-from __future__ import annotations
-
 import json
 import os
 from collections.abc import Callable, Mapping

@@ -1,7 +1,5 @@
 """The steps of the user in a scenario, and the reading of its manifests."""
 
-from __future__ import annotations
-
 import json
 from collections.abc import Callable, Iterator, Mapping, Sequence
 from pathlib import Path

@@ -1,7 +1,5 @@
 """Imports an operator and runs its start-up, with the stand-ins of the scenario."""
 
-from __future__ import annotations
-
 import inspect
 import json
 import logging

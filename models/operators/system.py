@@ -1,7 +1,5 @@
 """`operator_system`: an operator, its cluster and its user as an ordinary system."""
 
-from __future__ import annotations
-
 import sys
 import weakref
 from collections.abc import Callable, Mapping, Sequence

@@ -1,7 +1,5 @@
 """The state of an operator, its cluster and its user, as values."""
 
-from __future__ import annotations
-
 import re
 from collections.abc import Iterator
 from functools import lru_cache

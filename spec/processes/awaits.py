@@ -3,8 +3,6 @@
 Python's order of evaluation must stay. So only names and constants may come before a call: nobody else changes these.
 """
 
-from __future__ import annotations
-
 import ast
 from collections.abc import Callable
 from typing import Any, NoReturn

@@ -1,7 +1,5 @@
 """The labels that divide a process into steps."""
 
-from __future__ import annotations
-
 from collections.abc import Coroutine
 from typing import Any
 

@@ -3,8 +3,6 @@
 Only these are part of the state. In doubt a variable is live, which costs states but changes no verdict.
 """
 
-from __future__ import annotations
-
 import ast
 from collections.abc import Iterable, Iterator
 

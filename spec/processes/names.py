@@ -1,7 +1,5 @@
 """Gives the names of a procedure the same meaning inside the process that calls it."""
 
-from __future__ import annotations
-
 import ast
 import builtins
 import sys

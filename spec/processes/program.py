@@ -3,8 +3,6 @@
 No procedure calls itself, so all its copies can share their variables, and the place of a label tells where to return.
 """
 
-from __future__ import annotations
-
 import ast
 import copy
 from collections import Counter

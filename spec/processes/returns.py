@@ -1,7 +1,5 @@
 """Turns the inlined procedures of a step into plain Python, which has no jump to the end of a block."""
 
-from __future__ import annotations
-
 import ast
 from collections.abc import Callable
 

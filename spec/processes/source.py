@@ -1,7 +1,5 @@
 """Reads the function of a process or a procedure, and refuses what cannot be cut into steps."""
 
-from __future__ import annotations
-
 import ast
 import builtins
 import inspect

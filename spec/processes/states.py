@@ -1,7 +1,5 @@
 """Adds the labels and the variables of processes to the states of a system."""
 
-from __future__ import annotations
-
 from collections.abc import Collection, Iterable
 from functools import lru_cache
 from typing import Any, cast

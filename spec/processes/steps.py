@@ -1,7 +1,5 @@
 """Writes the function of each step: the code from a label to the next ones."""
 
-from __future__ import annotations
-
 import ast
 import copy
 from types import FunctionType

@@ -1,7 +1,5 @@
 """Questions about the syntax tree of a process."""
 
-from __future__ import annotations
-
 import ast
 from typing import Any
 

@@ -1,7 +1,5 @@
 """The variables that a process keeps across labels: their types, and the values that they may hold."""
 
-from __future__ import annotations
-
 import ast
 import enum
 import operator

@@ -5,8 +5,6 @@ Each part takes some ids of the universe, so all parts together have all outcome
 options has no side effect, which every evaluation checks.
 """
 
-from __future__ import annotations
-
 import gc
 from collections.abc import Callable, Iterable, Iterator
 from enum import Enum

@@ -1,7 +1,5 @@
 """The return value of an action. It labels the step and is no part of the state."""
 
-from __future__ import annotations
-
 from typing import Any
 
 from clusterproof.declared_action import DeclaredAction

@@ -1,7 +1,5 @@
 """Runs an action once for each of its branches, or for selected ones, and collects the outcomes."""
 
-from __future__ import annotations
-
 from collections.abc import Callable, Iterable
 
 from attrs import Factory

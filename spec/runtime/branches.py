@@ -4,8 +4,6 @@ A check runs all of them. A random walk runs one, and so does whatever repeats a
 or by its label, which is all that a stored trace has.
 """
 
-from __future__ import annotations
-
 import re
 from collections.abc import Callable, Sequence
 from functools import partial

@@ -1,7 +1,5 @@
 """Tells the functions of clusterproof from those of a user. Only the latter are tested for purity."""
 
-from __future__ import annotations
-
 from collections.abc import Callable
 from functools import partial
 from types import FunctionType, MethodType

@@ -4,8 +4,6 @@ A clock has a *stride*. With `JUMPS` it goes to the next moment at which somethi
 also stops that often, and one second before such a moment. Only with `TICKS` does it stop at every second.
 """
 
-from __future__ import annotations
-
 import re
 import sys
 from collections.abc import Iterable

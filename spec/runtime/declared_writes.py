@@ -4,8 +4,6 @@ A field is named as in Python, but without ids: "pods.node" is the node of every
 pod that is the argument p of the action.
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterable, Iterator, Mapping
 from typing import Any
 

@@ -1,7 +1,5 @@
 """The values over which a parameter of an action or a property ranges."""
 
-from __future__ import annotations
-
 from collections.abc import Iterable, Mapping
 from typing import Any
 

@@ -3,8 +3,6 @@
 A slot holds such an object as one value, which all states share. So `s.lease.token += 1` would be no step.
 """
 
-from __future__ import annotations
-
 from typing import Any
 
 from attrs import Factory

@@ -5,8 +5,6 @@ old values are, the fields have the assigned values afterwards. Partial-order re
 docs/adr/partial-order-reduction.md.
 """
 
-from __future__ import annotations
-
 from collections.abc import Callable, Iterable, Sequence
 from typing import Any
 

@@ -1,7 +1,5 @@
 """Refuses a statement of a user's function that has no effect, such as `s.n == 1`, before it ever runs."""
 
-from __future__ import annotations
-
 import ast
 import inspect
 from collections.abc import Callable

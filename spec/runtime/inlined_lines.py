@@ -1,7 +1,5 @@
 """Line numbers for code that was inlined from another file. Python knows only one file for each function."""
 
-from __future__ import annotations
-
 from types import CodeType
 
 _LINES_PER_FILE = 1_000_000

@@ -1,7 +1,5 @@
 """Finds out whether a running action may still use an object under one of its local names."""
 
-from __future__ import annotations
-
 import dis
 import gc
 from collections.abc import Iterator

@@ -4,8 +4,6 @@ The characters of a row are indexes into tables of values, which only grow. A ru
 the memory. So the tables are replaced from time to time, and each state holds its values itself.
 """
 
-from __future__ import annotations
-
 from operator import getitem
 from typing import Any
 

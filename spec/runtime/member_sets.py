@@ -1,7 +1,5 @@
 """A frozenset that is read member by member, because each member has a slot."""
 
-from __future__ import annotations
-
 from collections.abc import Callable, Iterable, Iterator, Mapping
 from collections.abc import Set as AbstractSet
 from typing import TYPE_CHECKING, Any

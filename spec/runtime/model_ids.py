@@ -4,8 +4,6 @@ A model invents names, and these vary with the question. A comparison with anoth
 would never happen, and a claim about that object would be proved.
 """
 
-from __future__ import annotations
-
 import re
 from collections.abc import Collection, Iterator, Sequence
 from functools import cached_property

@@ -1,7 +1,5 @@
 """The types that are new in Python 3.15. Each is in a tuple for `isinstance`, which is empty on Python 3.14."""
 
-from __future__ import annotations
-
 import builtins
 import sys
 import types

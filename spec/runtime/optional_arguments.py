@@ -1,7 +1,5 @@
 """Finds out from the source whether the argument of `require` is optional. Then 0 and "" are not ambiguous."""
 
-from __future__ import annotations
-
 import ast
 import builtins
 import dis

@@ -1,7 +1,5 @@
 """Runs a user's function again with other numbers, where a row holds one number in the place of many."""
 
-from __future__ import annotations
-
 from collections.abc import Callable, Container, Sequence
 from functools import cached_property
 from typing import Any, Protocol

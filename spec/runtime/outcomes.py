@@ -1,7 +1,5 @@
 """Turns the writes of one run of an action into an outcome, and refuses values that a row cannot hold."""
 
-from __future__ import annotations
-
 from typing import Any
 
 from attrs import evolve, field

@@ -4,8 +4,6 @@ Functions are recompiled so that a set gets the condition of a comprehension bef
 fails the condition in every state, its slot is not read.
 """
 
-from __future__ import annotations
-
 import ast
 from collections.abc import Callable
 from types import FunctionType

@@ -4,8 +4,6 @@ A function of ten pods reads hundreds of slots, and few of their values decide w
 all slots up to the next such decision. This takes a fraction of the time and memory of one node for each slot.
 """
 
-from __future__ import annotations
-
 import math
 from operator import itemgetter
 from typing import Any

@@ -1,7 +1,5 @@
 """Counts, samples and draws the numbers of a `range` by their indices, without listing them."""
 
-from __future__ import annotations
-
 from collections.abc import Callable
 from random import Random
 

@@ -1,7 +1,5 @@
 """Finds the slots that prevent the reuse of each id of a Table."""
 
-from __future__ import annotations
-
 from collections.abc import Mapping, Sequence
 from typing import Any
 

@@ -1,7 +1,5 @@
 """Renumbers the serial numbers of rows, so that only their order remains: see docs/adr/language.md."""
 
-from __future__ import annotations
-
 from collections.abc import Callable, Mapping
 from operator import itemgetter
 

@@ -1,6 +1,5 @@
 """Recompiles functions of a specification with a transformed syntax tree."""
 
-from __future__ import annotations
 import __future__
 
 import ast
@@ -66,7 +65,7 @@ def compiled_like(tree: ast.FunctionDef, function: FunctionType, further: tuple[
     own_name = "pass" if tree.name in variables else f"global {tree.name}"  # or a recursion would need a closure
     around = ast.parse(f"def around({', '.join(variables)}): {own_name}")
     around.body[0].body.append(tree)  # type: ignore[attr-defined]
-    flags = function.__code__.co_flags & __future__.annotations.compiler_flag
+    flags = function.__code__.co_flags & __future__.annotations.compiler_flag  # noqa: TID251  (a user's file)
     module = compile(ast.fix_missing_locations(around), function.__code__.co_filename, "exec", flags, dont_inherit=True)
     outer = next(each for each in module.co_consts if isinstance(each, CodeType))
     inner = (each for each in codes_in(outer) if each is not outer)  # `def f[T]()` lies one level deeper

@@ -1,7 +1,5 @@
 """The value that a function reads from a `Serial` or `HeldSerial`. Only its order matters."""
 
-from __future__ import annotations
-
 from collections.abc import Callable
 from typing import Any
 

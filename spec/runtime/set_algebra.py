@@ -1,7 +1,5 @@
 """Comparing and combining a `SetOf` with other sets, and reading only the ids that can change the result."""
 
-from __future__ import annotations
-
 import dis
 import sys
 from collections.abc import Callable, Iterable

@@ -3,8 +3,6 @@
 The order of a set depends on how it was made, so a copy may have another. Only the uses listed here do not show it.
 """
 
-from __future__ import annotations
-
 import ast
 from collections.abc import Container, Sequence
 

@@ -1,7 +1,5 @@
 """The tree of a state: which slots form the value at a path, and how a value is written to them."""
 
-from __future__ import annotations
-
 from collections.abc import Collection, Iterator, Mapping
 from collections.abc import Set as AbstractSet
 from typing import Any, Literal

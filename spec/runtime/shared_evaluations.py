@@ -7,8 +7,6 @@ The characters of the shared rows depend on which values earlier searches have m
 whose result does not depend on characters.
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 from contextlib import contextmanager
 

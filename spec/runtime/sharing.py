@@ -1,7 +1,5 @@
 """Lets many instances of an action share one result, where the runner of the actions can keep it."""
 
-from __future__ import annotations
-
 from collections.abc import Callable, Hashable
 
 from clusterproof.runtime.recorder import current_recorder

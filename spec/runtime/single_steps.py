@@ -1,7 +1,5 @@
 """Repeats one step of a system, without running the other branches of its action."""
 
-from __future__ import annotations
-
 from clusterproof.runtime.branches import Branches, ByLabel
 from clusterproof.runtime.compiled import Compiled
 from clusterproof.runtime.evaluation import Evaluation

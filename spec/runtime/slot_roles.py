@@ -1,7 +1,5 @@
 """A slot, whose role and type of ids follow from the type hint of its field."""
 
-from __future__ import annotations
-
 import enum
 import types
 import typing

@@ -1,7 +1,5 @@
 """Finds the line of the specification that is running, or that raised an exception, for messages."""
 
-from __future__ import annotations
-
 import ast
 import inspect
 import linecache

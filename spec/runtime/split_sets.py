@@ -7,8 +7,6 @@ tests.
 The members have to be known in advance. A search that meets others raises `NewMembers`, and starts again with them.
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterable, Mapping
 from typing import Any
 

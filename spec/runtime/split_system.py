@@ -4,8 +4,6 @@ Its functions are rewritten, and get objects that only resemble frozensets. So e
 the original function on the state without split sets, and one difference ends the splitting.
 """
 
-from __future__ import annotations
-
 from collections.abc import Callable, Iterable, Mapping
 from functools import lru_cache, partial
 from typing import Any

@@ -1,7 +1,5 @@
 """The timers of a user's untimed specification: the steps by which they run out, and whether their lengths count."""
 
-from __future__ import annotations
-
 import inspect
 import random
 from collections.abc import Iterator

@@ -1,7 +1,5 @@
 """Lets a single statement yield a true claim without making an object, because nearly all claims are true."""
 
-from __future__ import annotations
-
 from functools import lru_cache
 
 from clusterproof.claims import Claim, claim

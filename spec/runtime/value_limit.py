@@ -1,7 +1,5 @@
 """Limits the values of one slot, because a row has a single character for it."""
 
-from __future__ import annotations
-
 import sys
 from collections.abc import Generator
 from contextlib import contextmanager

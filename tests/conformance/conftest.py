@@ -1,7 +1,5 @@
 """Options, collection and report of the conformance cases; see README.md."""
 
-from __future__ import annotations
-
 import importlib
 import importlib.util
 import json

@@ -4,8 +4,6 @@ These rows lost a necessary detail between the upstream test and the table. The
 decisions are not adapted to them: if such a row passes, its test fails, so that this list stays true.
 """
 
-from __future__ import annotations
-
 from collections.abc import Mapping
 
 _STATUS_LOST = "the table lost this row's Filter status: it expects success where upstream's own test expects refusal"

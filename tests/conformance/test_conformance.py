@@ -1,7 +1,5 @@
 """Every row of the upstream tests, compared with the decision functions of the model."""
 
-from __future__ import annotations
-
 from collections.abc import Callable
 from typing import Any
 

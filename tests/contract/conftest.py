@@ -1,7 +1,5 @@
 """The engines: each must pass every test of this folder."""
 
-from __future__ import annotations
-
 from collections.abc import Callable
 from functools import partial
 

@@ -1,7 +1,5 @@
 """System(constraint=...): the search judges the first states beyond the constraint, and stops there."""
 
-from __future__ import annotations
-
 from itertools import combinations
 from typing import Any, NewType
 

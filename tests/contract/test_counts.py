@@ -1,7 +1,5 @@
 """Exact counts of systems that other checkers have counted, too."""
 
-from __future__ import annotations
-
 import pytest
 from support.systems.small import shop
 

@@ -1,7 +1,5 @@
 """Every engine warns of values outside the type of their field, and `require` knows optional fields."""
 
-from __future__ import annotations
-
 from typing import Any, Literal, NewType
 
 import pytest

@@ -1,7 +1,5 @@
 """The explorer on the systems that every engine must pass: it finds equally short traces, and proves nothing."""
 
-from __future__ import annotations
-
 from collections.abc import Callable
 from typing import Any
 

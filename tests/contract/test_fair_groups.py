@@ -1,7 +1,5 @@
 """System(fair=[weak(a, b)]): one fairness condition for several actions together, like WF(A or B) in TLA+."""
 
-from __future__ import annotations
-
 from typing import Any, NewType
 
 import pytest

@@ -1,7 +1,5 @@
 """What a check does with the opinion of the kernel, and its warnings about conditions that never change."""
 
-from __future__ import annotations
-
 import contextlib
 import copy
 import dataclasses

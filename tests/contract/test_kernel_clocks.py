@@ -1,7 +1,5 @@
 """Proofs about timers cover every second, or say that they do not."""
 
-from __future__ import annotations
-
 from typing import Any, NewType
 
 import pytest

@@ -1,7 +1,5 @@
 """The conditions of a large system are watched in the states of the first look, and only while they are in doubt."""
 
-from __future__ import annotations
-
 from typing import Any
 from unittest import mock
 

@@ -1,7 +1,5 @@
 """Collections in `require`, sets in `choose` and initial functions mean the same to the engines and the kernel."""
 
-from __future__ import annotations
-
 from typing import Any, NamedTuple
 
 import pytest

@@ -1,7 +1,5 @@
 """The clock is strongly fair: a retry loop reaches its timeout, and loops with a flaw are still found."""
 
-from __future__ import annotations
-
 from collections.abc import Callable
 from typing import Any, NewType
 

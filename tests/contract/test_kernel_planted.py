@@ -1,7 +1,5 @@
 """Five kinds of wrong answer: the runtime gives the right one, and with a planted defect the kernel has to notice."""
 
-from __future__ import annotations
-
 from collections.abc import Callable
 from contextvars import ContextVar
 from functools import singledispatch

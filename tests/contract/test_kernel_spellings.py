@@ -1,7 +1,5 @@
 """The methods of sets, `and` and `or` in `require`, and `runs_when` of a process mean the same in every engine."""
 
-from __future__ import annotations
-
 from typing import Any
 
 import pytest

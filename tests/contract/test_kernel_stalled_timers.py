@@ -1,7 +1,5 @@
 """Slow steps cannot stall a timer by taking turns, and loops that really stop the clock are still found."""
 
-from __future__ import annotations
-
 from collections.abc import Callable
 from typing import Any, NewType
 

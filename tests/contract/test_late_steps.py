@@ -1,7 +1,5 @@
 """Random runs try the seconds between timers, and the delays of steps that are urgent only by default."""
 
-from __future__ import annotations
-
 from typing import Any
 
 import pytest

@@ -1,7 +1,5 @@
 """An incomplete search proves nothing: bounds, empty pools, interrupts, and errors in the specification."""
 
-from __future__ import annotations
-
 import signal
 import sys
 

@@ -1,7 +1,5 @@
 """Whether a deletion ends in the mini cluster: the answer depends on fairness."""
 
-from __future__ import annotations
-
 import attrs
 import pytest
 

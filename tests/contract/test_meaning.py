@@ -1,7 +1,5 @@
 """Specifications that mean what they say, where an abstraction of the engines could make them mean less."""
 
-from __future__ import annotations
-
 import enum
 import importlib
 import textwrap

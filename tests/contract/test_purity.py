@@ -1,7 +1,5 @@
 """Purity checks: pure functions are never reported as impure, and impure ones are found."""
 
-from __future__ import annotations
-
 import random
 import time
 from typing import NewType

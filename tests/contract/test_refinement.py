@@ -1,7 +1,5 @@
 """implements(system, abstract, seen_as): a system has only the steps of an abstract system, and is as fair."""
 
-from __future__ import annotations
-
 import itertools
 import time
 from typing import Any

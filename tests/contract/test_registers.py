@@ -3,8 +3,6 @@
 Stateright's example "single-copy register" has 33 states with two clients and one server, and refutes two servers.
 """
 
-from __future__ import annotations
-
 from typing import Any, NewType
 
 import pytest

@@ -1,7 +1,5 @@
 """Set operations in actions and properties: every engine finds the known number of states."""
 
-from __future__ import annotations
-
 from typing import NewType
 
 import pytest

@@ -1,7 +1,5 @@
 """Where a search with several faults is too large, it says what holds for each of them alone."""
 
-from __future__ import annotations
-
 import attrs
 import pytest
 

@@ -1,7 +1,5 @@
 """A field with more values than the checker can number is UNDETERMINED, and no error of the specification."""
 
-from __future__ import annotations
-
 from contextlib import nullcontext
 from typing import Any, NewType
 

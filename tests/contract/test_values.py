@@ -1,7 +1,5 @@
 """Comparisons between values of the language and plain Python values are right or an error, and sets have one order."""
 
-from __future__ import annotations
-
 from typing import Any, NewType
 
 import attrs

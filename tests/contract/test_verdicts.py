@@ -1,7 +1,5 @@
 """Every kind of property, proved and refuted, with the shortest trace."""
 
-from __future__ import annotations
-
 import pytest
 from support.systems.small import (
     a_job_may_be_lost,

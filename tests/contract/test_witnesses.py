@@ -1,7 +1,5 @@
 """`reachable`: each claim has to be true in some state, also a claim that only later states make."""
 
-from __future__ import annotations
-
 from typing import Any, Literal
 
 import pytest

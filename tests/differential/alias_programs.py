@@ -1,7 +1,5 @@
 """Writes random actions in which names hold parts of the state while these are changed, replaced, moved and deleted."""
 
-from __future__ import annotations
-
 import textwrap
 from collections.abc import Callable, Sequence
 from string import Formatter

@@ -3,8 +3,6 @@
 The end of a run is judged by the model's scheduler and by what was drawn. Nothing there comes from the count.
 """
 
-from __future__ import annotations
-
 from collections import Counter
 from collections.abc import Iterator, Sequence
 from itertools import combinations, product

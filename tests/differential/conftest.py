@@ -1,7 +1,5 @@
 """Comparisons see the answers of the reductions themselves."""
 
-from __future__ import annotations
-
 import pytest
 
 

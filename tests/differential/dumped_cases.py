@@ -1,7 +1,5 @@
 """Finds the dumps in ../shared/cases. Each folder there has an expected.txt, whose lines begin with a command."""
 
-from __future__ import annotations
-
 import re
 import shlex
 from collections.abc import Iterator

@@ -1,7 +1,5 @@
 """The examples of intended differences that need described nodes."""
 
-from __future__ import annotations
-
 from support.kubernetes import dumps
 from support.kubernetes.builder import HOSTNAME, service, with_metadata
 from support.kubernetes.tight_clusters import Asked, in_pool, operated, running, sized, worker, workers

@@ -1,7 +1,5 @@
 """Other forms of the facts in a dump that fails. Each yields the questions of which at least one must fail, too."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 
 from attrs import evolve, frozen

@@ -1,7 +1,5 @@
 """The results of two commands, or of two forms of one input, and the differences that are intended."""
 
-from __future__ import annotations
-
 from collections.abc import Callable
 from typing import Any
 

@@ -1,7 +1,5 @@
 """An oracle for the language: runs the source of actions on dataclasses, dicts and sets, without clusterproof."""
 
-from __future__ import annotations
-
 import copy
 import dataclasses
 from collections.abc import Callable, Iterator, Mapping, Sequence

@@ -1,7 +1,5 @@
 """A search over plain Python values, for comparison with the engines, and the modes in which the engines can run."""
 
-from __future__ import annotations
-
 from collections.abc import Callable, Hashable, Iterable
 from typing import Any
 

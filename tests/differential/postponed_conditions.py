@@ -1,7 +1,5 @@
 """The conditions under which an answer is kept although some actions acted last, each with a way to switch it off."""
 
-from __future__ import annotations
-
 from collections.abc import Callable, Sequence
 from typing import Any
 

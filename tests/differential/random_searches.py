@@ -1,7 +1,5 @@
 """Random systems for comparing searches that must find the same, and what was among them."""
 
-from __future__ import annotations
-
 from collections import Counter
 from collections.abc import Callable, Sequence
 from typing import Any

@@ -3,8 +3,6 @@
 Each returns the cells that break it, or None if it says nothing about these manifests.
 """
 
-from __future__ import annotations
-
 import copy
 import json
 import re

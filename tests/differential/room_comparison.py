@@ -1,7 +1,5 @@
 """Compares the cells of `check --event` on described nodes with a search of the whole cluster."""
 
-from __future__ import annotations
-
 import tempfile
 from collections import Counter
 from collections.abc import Iterator

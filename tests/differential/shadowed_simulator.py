@@ -1,7 +1,5 @@
 """Follows a simulator on the rows of a check, and fails where the two disagree."""
 
-from __future__ import annotations
-
 import random
 from typing import Any
 

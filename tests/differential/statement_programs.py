@@ -1,7 +1,5 @@
 """Writes random functions whose statements share lists, closures and iterators, with branches, loops and exceptions."""
 
-from __future__ import annotations
-
 import random
 import textwrap
 from string import Formatter

@@ -1,7 +1,5 @@
 """The audit compared with the reference engine, on small random systems."""
 
-from __future__ import annotations
-
 import attrs
 import pytest
 from support.harness.effort import for_drawn

@@ -1,7 +1,5 @@
 """Selected branches of random actions, compared with a list of all their outcomes."""
 
-from __future__ import annotations
-
 from random import Random
 from typing import Any, NamedTuple
 

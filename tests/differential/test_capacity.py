@@ -1,7 +1,5 @@
 """The answer about the capacity of a dump agrees with simulations of the whole cluster."""
 
-from __future__ import annotations
-
 import pytest
 from differential.capacity_comparison import (
     FALSE_FIT,

@@ -4,8 +4,6 @@ The question is whether Service/web keeps answering while the event runs to its 
 real placement cannot say yes to it, but their failures count.
 """
 
-from __future__ import annotations
-
 import json
 import random
 import re

@@ -1,7 +1,5 @@
 """The pieces for the clock, deadlines and serial numbers give the steps of whole functions and of the kernel."""
 
-from __future__ import annotations
-
 import random
 from collections import Counter
 from typing import Any

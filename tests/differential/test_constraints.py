@@ -1,7 +1,5 @@
 """Random systems with a constraint: every engine and mode finds the same states and verdicts as a simple search."""
 
-from __future__ import annotations
-
 from typing import Any, NewType
 
 import pytest

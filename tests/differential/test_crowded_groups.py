@@ -1,7 +1,5 @@
 """Applications that are larger than one node, checked by groups and compared with the search of the whole cluster."""
 
-from __future__ import annotations
-
 import random
 from pathlib import Path
 from typing import Any

@@ -1,7 +1,5 @@
 """`start: deployed` takes most steps in one order, and finds the same states as taking them in every order."""
 
-from __future__ import annotations
-
 import pytest
 from support.kubernetes.clusters import (
     daemon_set,

@@ -1,7 +1,5 @@
 """Actions that choose among the members of a set are learned in parts: the same states and steps as in one piece."""
 
-from __future__ import annotations
-
 from contextlib import suppress
 from typing import Any, NewType
 

@@ -1,7 +1,5 @@
 """A row that is made from the changes to the last one is like one built from nothing."""
 
-from __future__ import annotations
-
 from pathlib import Path
 
 import pytest

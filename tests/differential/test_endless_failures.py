@@ -3,8 +3,6 @@
 To pass is to exit with 0, so "PROVED, but" is not exempt. The exceptions stand in INTENDED.
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterator, Sequence
 from itertools import product
 from pathlib import Path

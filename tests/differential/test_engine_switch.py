@@ -1,7 +1,5 @@
 """`auto` may begin with merged states, give that up, and return to it. The answers are those of one plain search."""
 
-from __future__ import annotations
-
 from typing import Any, NewType
 
 import pytest

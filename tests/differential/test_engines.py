@@ -1,7 +1,5 @@
 """Every engine compared with the reference engine, on small random systems: same counts, same answers."""
 
-from __future__ import annotations
-
 from collections import Counter
 from typing import Any
 

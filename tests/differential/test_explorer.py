@@ -1,7 +1,5 @@
 """The explorer compared with the reference engine, on small random systems: random walks never contradict it."""
 
-from __future__ import annotations
-
 import random
 from collections.abc import Callable
 from typing import Any

@@ -1,7 +1,5 @@
 """A fairness condition for several actions is equivalent to one for a single action that can do the same."""
 
-from __future__ import annotations
-
 from typing import NewType
 
 import pytest

@@ -1,7 +1,5 @@
 """The counting bound agrees with a trial of every way to put pods on nodes."""
 
-from __future__ import annotations
-
 from collections import Counter
 from collections.abc import Mapping, Sequence
 from random import Random

@@ -1,7 +1,5 @@
 """At second 0, a drill has exactly the pods and the ready endpoints of its dump, whatever the templates say."""
 
-from __future__ import annotations
-
 import json
 from collections.abc import Iterator
 from random import Random

@@ -3,8 +3,6 @@
 The systems are in tests/support/kubernetes/variety.py; together they use everything that the model can do.
 """
 
-from __future__ import annotations
-
 import random
 from collections.abc import Callable
 

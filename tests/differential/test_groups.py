@@ -1,7 +1,5 @@
 """Workloads checked separately, compared with one check of all of them together."""
 
-from __future__ import annotations
-
 from pathlib import Path
 from typing import Any
 

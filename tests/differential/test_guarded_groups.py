@@ -1,7 +1,5 @@
 """Clients that are searched apart from their webhook or their database get the cells of the joined search."""
 
-from __future__ import annotations
-
 import attrs
 import pytest
 from support.harness.commands import run_on

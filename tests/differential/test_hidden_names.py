@@ -1,7 +1,5 @@
 """A test's own functions keep symmetry reduction if they ignore the names and the order of pods, and only then."""
 
-from __future__ import annotations
-
 import re
 from contextlib import suppress
 from functools import cache

@@ -1,7 +1,5 @@
 """The kernel compared with the engines: the sets of steps, and the verdicts. And laws that all verdicts obey."""
 
-from __future__ import annotations
-
 import random
 from contextlib import suppress
 from typing import Any

@@ -1,7 +1,5 @@
 """Proofs of large systems, during which counterexamples are looked for, compared with a search in all orders."""
 
-from __future__ import annotations
-
 from collections import Counter
 from unittest import mock
 

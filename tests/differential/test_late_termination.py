@@ -1,7 +1,5 @@
 """Proofs in which pods stop last, compared with those in which they stop at any moment."""
 
-from __future__ import annotations
-
 from unittest import mock
 
 import attrs

@@ -1,7 +1,5 @@
 """Liveness searches on compiled arrays compared with plain Python: same answers, and valid counterexamples."""
 
-from __future__ import annotations
-
 import random
 from collections.abc import Mapping, Sequence
 from typing import Any

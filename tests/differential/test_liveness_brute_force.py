@@ -4,8 +4,6 @@ An endless run repeats a set of edges forever: no edge if it stays in one state,
 reached from every other one. The graphs are small enough to try all sets of edges.
 """
 
-from __future__ import annotations
-
 import random
 from collections.abc import Iterator, Sequence
 from itertools import combinations

@@ -1,7 +1,5 @@
 """The search for an explanation agrees with brute force on small random systems and logs."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 from functools import cache
 from math import inf

@@ -1,7 +1,5 @@
 """Remembered evaluations compared with calling every function every time, on small random systems."""
 
-from __future__ import annotations
-
 from typing import Any, NewType
 
 import attrs

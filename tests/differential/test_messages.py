@@ -1,7 +1,5 @@
 """Records as messages with ids, compared with a plain search over tuples: same counts and answers in every mode."""
 
-from __future__ import annotations
-
 from typing import Any, NewType
 
 import pytest

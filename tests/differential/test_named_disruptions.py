@@ -1,7 +1,5 @@
 """A check of two named disruptions, compared with the reference engine on one system without groups or reductions."""
 
-from __future__ import annotations
-
 from collections import Counter
 
 import pytest

@@ -1,7 +1,5 @@
 """What comes out of `matching`, `count` and `total` may depend on the order of ids, and merging must not hide that."""
 
-from __future__ import annotations
-
 from collections.abc import Callable
 from typing import NewType
 

@@ -1,7 +1,5 @@
 """The walks in machine code, compared with the functions themselves and with the walks in Python."""
 
-from __future__ import annotations
-
 import random
 from collections import Counter
 from collections.abc import Callable, Iterator

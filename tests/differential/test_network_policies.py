@@ -1,7 +1,5 @@
 """The decision about NetworkPolicies agrees with network-config-analyzer, and unknown labels never change an answer."""
 
-from __future__ import annotations
-
 import json
 import random
 import shutil

@@ -1,7 +1,5 @@
 """Orbits (sets of states that differ only in names) found by fingerprint, compared with brute force."""
 
-from __future__ import annotations
-
 import numpy as np
 import pytest
 from hypothesis import HealthCheck, given, settings

@@ -1,7 +1,5 @@
 """Another form of the same facts never turns a failure into a pass. The exceptions stand in INTENDED."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 from random import Random
 

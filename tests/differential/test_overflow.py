@@ -1,7 +1,5 @@
 """Searches without enough memory, compared with others: everything they find is equal, in the same order."""
 
-from __future__ import annotations
-
 from typing import Any
 
 import pytest

@@ -1,7 +1,5 @@
 """Controllers that evict get the same verdicts with all reductions and from the unreduced reference engine."""
 
-from __future__ import annotations
-
 from typing import Any
 
 import pytest

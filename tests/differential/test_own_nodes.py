@@ -1,7 +1,5 @@
 """A group that is searched without the labels that its pods only prefer gets the cells that it has with them."""
 
-from __future__ import annotations
-
 import json
 
 import attrs

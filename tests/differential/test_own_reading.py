@@ -1,7 +1,5 @@
 """Controllers that read labels, the readiness of nodes or the scheduler's filters, with and without reductions."""
 
-from __future__ import annotations
-
 from typing import Any
 
 import pytest

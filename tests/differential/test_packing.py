@@ -1,7 +1,5 @@
 """The count of capacity skips empty nodes and remembers sums, but answers as if it asked about every node."""
 
-from __future__ import annotations
-
 import random
 from collections import Counter
 from pathlib import Path

@@ -1,7 +1,5 @@
 """Actions mean what the same Python means on plain objects, or stop with an error that names their line."""
 
-from __future__ import annotations
-
 import copy
 import linecache
 import random

@@ -1,7 +1,5 @@
 """Searches in which actions that only report what others did act last, compared with searches in all orders."""
 
-from __future__ import annotations
-
 from collections import Counter
 from collections.abc import Callable, Sequence
 from contextlib import nullcontext

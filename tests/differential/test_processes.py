@@ -1,7 +1,5 @@
 """A process does what its coroutine does when Python runs it, on random programs."""
 
-from __future__ import annotations
-
 import inspect
 import random
 import re

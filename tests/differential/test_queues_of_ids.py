@@ -1,7 +1,5 @@
 """Readers and writers wait in a queue: where ids are inside values, merging states costs more than it saves."""
 
-from __future__ import annotations
-
 from typing import NewType
 
 import pytest

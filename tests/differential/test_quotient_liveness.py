@@ -1,7 +1,5 @@
 """Liveness on graphs reduced by symmetry compared with the full graph, on random symmetric systems."""
 
-from __future__ import annotations
-
 import random
 from collections import Counter
 

@@ -1,7 +1,5 @@
 """Where steps of a deployment race, a check begins in the same states as with `--reductions off`."""
 
-from __future__ import annotations
-
 import random
 from pathlib import Path
 from typing import Any

@@ -3,8 +3,6 @@
 No nodes are given, so that different assumptions show, too. Each event that both commands have is compared.
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterator, Mapping
 from pathlib import Path
 

@@ -1,7 +1,5 @@
 """Fairness of an abstract system, compared with its definition on all infinite runs of a small system."""
 
-from __future__ import annotations
-
 import random
 from collections import Counter
 from functools import partial

@@ -3,8 +3,6 @@
 Each change edits a copy of a flaw in place, and returns whether it applies to that flaw.
 """
 
-from __future__ import annotations
-
 import json
 from collections.abc import Callable, Iterable
 from functools import partial

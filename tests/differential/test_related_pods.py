@@ -1,7 +1,5 @@
 """The index of scheduling rules finds what a comparison of all pairs finds, and gives the same groups."""
 
-from __future__ import annotations
-
 from random import Random
 
 import pytest

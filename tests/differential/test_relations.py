@@ -1,7 +1,5 @@
 """Related checks of drawn manifests agree, and no simulation of the written cluster refutes a plain proof."""
 
-from __future__ import annotations
-
 import pytest
 from differential import relations
 from differential.relations import Checker

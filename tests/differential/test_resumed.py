@@ -1,7 +1,5 @@
 """Checks of random systems that are killed or run out of memory repeatedly, compared with undisturbed checks."""
 
-from __future__ import annotations
-
 import tempfile
 from collections import Counter
 from collections.abc import Callable, Iterator

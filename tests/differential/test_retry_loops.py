@@ -1,7 +1,5 @@
 """The engines, the kernel and the random walks agree on loops of urgent and slow steps with timers."""
 
-from __future__ import annotations
-
 import pytest
 from differential.test_kernel import kernels_verdicts, verdicts_of
 from support.harness.effort import seeds

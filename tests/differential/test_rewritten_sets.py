@@ -1,7 +1,5 @@
 """Splitting sets changes no answer where rewritten Python would mean something else."""
 
-from __future__ import annotations
-
 from collections import defaultdict
 from collections.abc import Callable
 from typing import Any

@@ -1,7 +1,5 @@
 """On described nodes, the cells agree with a search of the whole cluster."""
 
-from __future__ import annotations
-
 from collections import Counter
 
 import pytest

@@ -1,7 +1,5 @@
 """Every run of a scheduler that follows scores is also a run of one that may choose any feasible node."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 from typing import Any
 

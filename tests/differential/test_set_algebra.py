@@ -1,7 +1,5 @@
 """Set operations on a SetOf compared with a plain search over Python's sets: same counts and answers in every mode."""
 
-from __future__ import annotations
-
 import operator
 from typing import Any, NewType
 

@@ -1,7 +1,5 @@
 """The scheduler's index and the representative nodes change nothing: a simulated cluster does the same without them."""
 
-from __future__ import annotations
-
 import json
 import random
 from collections.abc import Iterator

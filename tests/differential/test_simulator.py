@@ -1,7 +1,5 @@
 """Each step of the simulator is a step of a check with an equal state, and it misses no urgent step."""
 
-from __future__ import annotations
-
 import random
 from typing import Any, NewType
 

@@ -1,7 +1,5 @@
 """Counterexamples in single orders of steps, compared with a search in all orders."""
 
-from __future__ import annotations
-
 import attrs
 import pytest
 from support.harness.effort import only_if_full, seeds

@@ -1,7 +1,5 @@
 """Fingerprints of tables of cells about two types of ids, compared with all renamings of these ids."""
 
-from __future__ import annotations
-
 import random
 from itertools import chain, pairwise, permutations, product
 from math import factorial, prod

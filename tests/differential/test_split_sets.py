@@ -1,7 +1,5 @@
 """Sets whose members are read one by one behave like frozensets: the same states, steps and verdicts."""
 
-from __future__ import annotations
-
 import copy
 from collections.abc import Iterable
 from contextlib import suppress

@@ -1,7 +1,5 @@
 """Random runs find the violations of liveness that a complete check finds, on random programs with locks."""
 
-from __future__ import annotations
-
 import random
 from typing import Any
 

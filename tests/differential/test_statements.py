@@ -1,7 +1,5 @@
 """Functions that run statement by statement have the steps and claims of whole functions, and those of the kernel."""
 
-from __future__ import annotations
-
 import random
 from collections import Counter
 from typing import Any

@@ -1,7 +1,5 @@
 """The learned engine with merged states compared with the reference engine: same verdicts, equally long traces."""
 
-from __future__ import annotations
-
 import random
 from collections import Counter
 from collections.abc import Callable

@@ -1,7 +1,5 @@
 """Searches by several threads, compared with those by one: everything they find is equal, in the same order."""
 
-from __future__ import annotations
-
 from typing import Any
 
 import attrs

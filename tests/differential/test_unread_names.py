@@ -1,7 +1,5 @@
 """A function may tell ids apart by what it does not read in the states that are searched."""
 
-from __future__ import annotations
-
 from itertools import permutations
 from typing import Any, NewType
 

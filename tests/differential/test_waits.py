@@ -1,7 +1,5 @@
 """A client that waits for a database is proved after it, or keeps its limit. The joined search agrees."""
 
-from __future__ import annotations
-
 import pytest
 from support.harness.commands import run_on
 from support.harness.effort import all_if_full, only_if_full

@@ -1,7 +1,5 @@
 """The step after which there is no way back agrees with its definition, on small random graphs."""
 
-from __future__ import annotations
-
 import random
 from collections import Counter
 from collections.abc import Collection, Iterator, Mapping, Sequence

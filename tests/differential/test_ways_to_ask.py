@@ -1,7 +1,5 @@
 """One law: a flaw that one event shows gets the same answer however it is asked, and so does a mended input."""
 
-from __future__ import annotations
-
 import warnings
 from collections.abc import Callable
 from contextlib import redirect_stdout

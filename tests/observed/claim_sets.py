@@ -3,8 +3,6 @@
 A set is a list of objects as a user would write them. Each object is a short record, from which `manifest` makes it.
 """
 
-from __future__ import annotations
-
 import json
 from collections.abc import Iterator
 from pathlib import Path

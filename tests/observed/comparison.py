@@ -1,7 +1,5 @@
 """Compares the ways in which the model's cluster may go with what a real control plane did."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 from itertools import pairwise
 

@@ -1,7 +1,5 @@
 """A real API server, and a whole cluster, for the tests of this folder."""
 
-from __future__ import annotations
-
 import secrets
 from collections.abc import Iterator
 from contextlib import closing

@@ -1,7 +1,5 @@
 """Starts a real Kubernetes control plane on 127.0.0.1: etcd, API server, controller manager and scheduler."""
 
-from __future__ import annotations
-
 import secrets
 import subprocess
 import threading

@@ -5,8 +5,6 @@
 It needs what `record.py` needs, and takes about five minutes. Each state has a namespace and three workers.
 """
 
-from __future__ import annotations
-
 import os
 import subprocess
 import sys

@@ -1,7 +1,5 @@
 """What `kubectl apply --dry-run=server` answers, without starting kubectl for each of thousands of manifests."""
 
-from __future__ import annotations
-
 import json
 from http import HTTPStatus
 

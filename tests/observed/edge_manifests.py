@@ -1,7 +1,5 @@
 """Manifests in which one field is missing, null, empty or at an edge, made from the API server's OpenAPI schemas."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator, Mapping
 from pathlib import Path
 from typing import Any

@@ -1,7 +1,5 @@
 """Plays the metrics server: the ready pods of a scenario share its CPU demand."""
 
-from __future__ import annotations
-
 import json
 import ssl
 import threading

@@ -1,7 +1,5 @@
 """Plays the script of a recording with the model: ways in which the model's cluster may go."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator, Sequence
 from typing import Any
 

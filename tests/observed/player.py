@@ -1,7 +1,5 @@
 """Plays one scenario on the real control plane, in a namespace and on workers of its own."""
 
-from __future__ import annotations
-
 import sys
 import time
 from collections.abc import Callable

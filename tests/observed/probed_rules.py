@@ -4,8 +4,6 @@ Its schema does not say so: `required` has fields that get a default, and lacks 
 The probes need not be valid objects, because the server lists all its causes, and only their differences count.
 """
 
-from __future__ import annotations
-
 from collections.abc import Callable, Iterator
 from typing import Any
 

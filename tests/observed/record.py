@@ -11,8 +11,6 @@ thirty at once. Two kinds need a cluster of their own: `control-plane-away`, whi
 `last-worker`, which leaves no worker. A new scenario is a new file without a `course`; `recording.py` describes it.
 """
 
-from __future__ import annotations
-
 import argparse
 import json
 import os

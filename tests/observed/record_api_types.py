@@ -8,8 +8,6 @@ kinds of the other modelled versions come from the schemas in the package kubern
 newest version, FOLDER/newest has to be a checkout of kubernetes/api of that version.
 """
 
-from __future__ import annotations
-
 import json
 import re
 import sys

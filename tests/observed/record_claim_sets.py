@@ -7,8 +7,6 @@ Kubernetes binds only what agrees in that field. The default class is for all, s
 No provisioner runs: a claim counts as provisioned once it is handed to one, unless it has a selector.
 """
 
-from __future__ import annotations
-
 import itertools
 import json
 import tempfile

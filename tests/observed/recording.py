@@ -1,7 +1,5 @@
 """The files of `recordings/`: small applications, what happens to them, and what a real control plane then did."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator, Sequence
 from pathlib import Path
 

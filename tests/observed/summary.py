@@ -1,7 +1,5 @@
 """Turns the changes of objects that were seen into the short course of a scenario."""
 
-from __future__ import annotations
-
 import json
 from collections.abc import Iterable, Iterator
 from pathlib import Path

@@ -3,8 +3,6 @@
 A fixed sample of the 25,000 manifests is compared; with ALL_EDGES=1 in the environment, all are, in some minutes.
 """
 
-from __future__ import annotations
-
 import json
 import os
 import re

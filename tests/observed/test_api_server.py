@@ -1,7 +1,5 @@
 """The model of the API server answers like a real one, to sequences of requests that Hypothesis draws."""
 
-from __future__ import annotations
-
 import itertools
 from contextlib import suppress
 

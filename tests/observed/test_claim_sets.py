@@ -1,7 +1,5 @@
 """The model binds claims as Kubernetes 1.34 did. `record_claim_sets.py` has stored its answers."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 from functools import cache
 from itertools import islice

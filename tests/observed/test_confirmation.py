@@ -1,7 +1,5 @@
 """Counterexamples of operators are repeated with a real API server."""
 
-from __future__ import annotations
-
 from pathlib import Path
 
 import pytest

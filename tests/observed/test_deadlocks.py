@@ -3,8 +3,6 @@
 In both, an init container of web waits for db. Each cluster has a namespace and two workers of its own.
 """
 
-from __future__ import annotations
-
 import pytest
 from observed.installation import Installation
 from observed.judge.events import Judge

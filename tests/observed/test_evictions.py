@@ -3,8 +3,6 @@
 Each state has a namespace. Of the controllers, only that of budgets runs, so the states stay as they were drawn.
 """
 
-from __future__ import annotations
-
 import json
 import re
 import shutil

@@ -1,7 +1,5 @@
 """The judge tells what is stuck on a real control plane from what is slow, and applies the fixes of `check`."""
 
-from __future__ import annotations
-
 from pathlib import Path
 
 import pytest

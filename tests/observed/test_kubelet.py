@@ -1,7 +1,5 @@
 """The kubelet of the model does what kubelet 1.34.3 did in the recordings of `real_kubelet/`."""
 
-from __future__ import annotations
-
 import re
 from pathlib import Path
 

@@ -1,7 +1,5 @@
 """No cell passes that was stuck on a real control plane. The labels are stored, so this needs no server."""
 
-from __future__ import annotations
-
 from pathlib import Path
 
 import pytest

@@ -3,8 +3,6 @@
 With ALL_EDGES=1 in the environment, the pods of all templates of `edge_manifests.py` are compared, not a sample.
 """
 
-from __future__ import annotations
-
 import os
 import time
 from collections.abc import Iterator

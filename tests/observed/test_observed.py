@@ -1,7 +1,5 @@
 """The model's cluster goes the way that a real control plane was seen to go."""
 
-from __future__ import annotations
-
 import pytest
 from observed.comparison import nearest
 from observed.recording import Recording, recordings

@@ -3,8 +3,6 @@
 The comparison uses the version of the server, so it also runs with another release of kube-apiserver on the PATH.
 """
 
-from __future__ import annotations
-
 import pytest
 from observed.control_plane import ControlPlane
 from observed.dry_run import dry_run

@@ -1,7 +1,5 @@
 """A real control plane does the harm that the words of a fix announce."""
 
-from __future__ import annotations
-
 from typing import Any
 
 import pytest

@@ -1,7 +1,5 @@
 """An update is said to be refused exactly if a real API server refuses `kubectl apply` for it."""
 
-from __future__ import annotations
-
 import json
 import re
 from typing import Any

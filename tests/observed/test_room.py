@@ -4,8 +4,6 @@ The clusters come in pairs of a flawed and a mended one. No outcome depends on t
 Clusters with enough room pass only while they are healthy.
 """
 
-from __future__ import annotations
-
 from collections.abc import Mapping
 from http import HTTPStatus
 from pathlib import Path

@@ -1,7 +1,5 @@
 """A real API server accepts the steps of a fix in their order, from each tool, and refuses the fix without them."""
 
-from __future__ import annotations
-
 import json
 import shutil
 import subprocess

@@ -3,8 +3,6 @@
 A fixed sample of the edges is compared; with ALL_EDGES=1 in the environment, all are.
 """
 
-from __future__ import annotations
-
 import os
 from collections.abc import Iterator
 from itertools import islice

@@ -3,8 +3,6 @@
 The labels are stored, so only a full run starts a server.
 """
 
-from __future__ import annotations
-
 from pathlib import Path
 
 import pytest

@@ -1,7 +1,5 @@
 """The planted defects, by area."""
 
-from __future__ import annotations
-
 from planted import (
     addresses,
     admission,

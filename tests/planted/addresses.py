@@ -1,7 +1,5 @@
 """Addresses, proxies and load balancers."""
 
-from __future__ import annotations
-
 from functools import cache
 from typing import Any
 

@@ -1,7 +1,5 @@
 """Admission: quotas, webhooks and namespaces."""
 
-from __future__ import annotations
-
 from clusterproof import fresh, require
 from clusterproof.models.kubernetes.components import (
     etcd,

@@ -1,7 +1,5 @@
 """Probes and restarts of containers."""
 
-from __future__ import annotations
-
 from clusterproof import require
 from clusterproof.models.kubernetes.components import container_runtime, kubelet, prober
 from clusterproof.models.kubernetes.state import Cluster, ContainerState

@@ -1,7 +1,5 @@
 """What must continue without the control plane, and what must stop."""
 
-from __future__ import annotations
-
 from clusterproof import require
 from clusterproof.models.kubernetes.components import (
     apiserver,

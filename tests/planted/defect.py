@@ -1,7 +1,5 @@
 """The record of a planted defect, and the verdicts that show it."""
 
-from __future__ import annotations
-
 from collections.abc import Callable, Collection, Iterable, Mapping
 from functools import cache
 from typing import Any

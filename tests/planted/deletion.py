@@ -1,7 +1,5 @@
 """Deletions in the foreground, and deletions that leave orphans."""
 
-from __future__ import annotations
-
 from clusterproof import require
 from clusterproof.models.kubernetes.components import apiserver, garbage_collector, ownership
 from clusterproof.models.kubernetes.state import Cluster

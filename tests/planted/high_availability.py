@@ -1,7 +1,5 @@
 """Several control-plane nodes: what a new leader must do, and that there must be a leader."""
 
-from __future__ import annotations
-
 from clusterproof import Timer, require
 from clusterproof.models.kubernetes.components import apiserver, control_plane
 from clusterproof.models.kubernetes.state import Cluster

@@ -1,7 +1,5 @@
 """Jobs, and the systems in which their defects are planted."""
 
-from __future__ import annotations
-
 from functools import cache
 from typing import Any
 

@@ -1,7 +1,5 @@
 """Members of etcd without their disks."""
 
-from __future__ import annotations
-
 from clusterproof import require
 from clusterproof.models.kubernetes.components import control_plane, etcd, faults
 from clusterproof.models.kubernetes.state import Cluster, Disk

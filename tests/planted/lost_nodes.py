@@ -1,7 +1,5 @@
 """Nodes that the user gives up, and their pods."""
 
-from __future__ import annotations
-
 from clusterproof import require
 from clusterproof.models.kubernetes.components import (
     apiserver,

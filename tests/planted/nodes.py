@@ -1,7 +1,5 @@
 """Binding, capacity, cordons, drains and evictions."""
 
-from __future__ import annotations
-
 from clusterproof import Timer, choose, require
 from clusterproof.models.kubernetes.components import (
     apiserver,

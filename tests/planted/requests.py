@@ -1,7 +1,5 @@
 """The system of a defect as a user would ask for it, so that its search takes the same path as that of a test."""
 
-from __future__ import annotations
-
 import re
 from pathlib import Path
 from typing import Any

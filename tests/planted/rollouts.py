@@ -1,7 +1,5 @@
 """Rollouts and their progress deadline."""
 
-from __future__ import annotations
-
 from clusterproof import Timer, require
 from clusterproof.models.kubernetes.components import deployment_status_controller
 from clusterproof.models.kubernetes.state import Cluster

@@ -1,7 +1,5 @@
 """Endpoints and entry points."""
 
-from __future__ import annotations
-
 from clusterproof import require
 from clusterproof.models.kubernetes.components import apiserver, application, endpointslice_controller
 from clusterproof.models.kubernetes.state import Cluster, Endpoint, EndpointCondition

@@ -1,7 +1,5 @@
 """StatefulSets and DaemonSets."""
 
-from __future__ import annotations
-
 from clusterproof import require
 from clusterproof.models.kubernetes.components import (
     apiserver,

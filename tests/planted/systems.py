@@ -1,7 +1,5 @@
 """The small systems in which defects are planted."""
 
-from __future__ import annotations
-
 from functools import cache
 from typing import Any
 

@@ -1,7 +1,5 @@
 """Bugs that no single event shows."""
 
-from __future__ import annotations
-
 from functools import cache
 from typing import Any
 

@@ -1,7 +1,5 @@
 """Volumes: when they are created, and when a node releases them."""
 
-from __future__ import annotations
-
 from functools import cache
 from typing import Any
 

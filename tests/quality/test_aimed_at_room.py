@@ -1,7 +1,5 @@
 """No input that is aimed at the arguments about room gets a wrong answer."""
 
-from __future__ import annotations
-
 import pytest
 from support.harness.effort import all_if_full
 from support.kubernetes.aimed_dumps import AIMED_AT_DUMPS

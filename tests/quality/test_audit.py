@@ -1,7 +1,5 @@
 """With a fault planted in a reduction, a false property is PROVED, and the audit refutes it."""
 
-from __future__ import annotations
-
 import json
 from collections.abc import Callable
 from pathlib import Path

@@ -1,7 +1,5 @@
 """The benchmarks measure what they promise: every checker searches the same states, and a wrong count stops the run."""
 
-from __future__ import annotations
-
 import importlib
 import re
 import runpy

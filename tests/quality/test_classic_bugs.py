@@ -1,7 +1,5 @@
 """The built-in examples can fail: at its default size, each refutes the bug that its algorithm is known for."""
 
-from __future__ import annotations
-
 import importlib
 import inspect
 from pathlib import Path

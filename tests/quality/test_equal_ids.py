@@ -3,8 +3,6 @@
 A check takes that for granted. Here, random runs of systems that use the whole model are compared under renamings.
 """
 
-from __future__ import annotations
-
 import random
 from functools import cache
 

@@ -3,8 +3,6 @@
 The systems are in tests/support/kubernetes/variety.py; together they are meant to use everything that the model can do.
 """
 
-from __future__ import annotations
-
 from collections.abc import Callable
 from functools import cache
 from itertools import islice

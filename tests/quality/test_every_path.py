@@ -1,7 +1,5 @@
 """What a run reports as tested was tested: each planted bug is found by check and explore, with and without events."""
 
-from __future__ import annotations
-
 import io
 from itertools import cycle
 

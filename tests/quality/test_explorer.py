@@ -1,7 +1,5 @@
 """The explorer finds deep bugs within half a minute with any seed, and shows them by a shortest trace."""
 
-from __future__ import annotations
-
 import time
 from collections.abc import Callable
 from typing import Any

@@ -2,8 +2,6 @@
 counted: remembering them would be wrong.
 """
 
-from __future__ import annotations
-
 from typing import Any, NewType
 
 import pytest

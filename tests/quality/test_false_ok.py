@@ -3,8 +3,6 @@
 Each test also has a case that fails if the system or the property had nothing to check.
 """
 
-from __future__ import annotations
-
 import itertools
 import random
 import time

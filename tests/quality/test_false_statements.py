@@ -1,7 +1,5 @@
 """Specifications whose statements, or whose hashes under renamings, once meant something else than they say."""
 
-from __future__ import annotations
-
 import ast
 import runpy
 from collections.abc import Callable

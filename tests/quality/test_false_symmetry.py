@@ -2,8 +2,6 @@
 merging states would hide the violation.
 """
 
-from __future__ import annotations
-
 from typing import Any, NewType
 
 import pytest

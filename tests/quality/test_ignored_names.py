@@ -4,8 +4,6 @@ The learned engine compares only some of their evaluations with those under othe
 systems that together use everything that the model can do.
 """
 
-from __future__ import annotations
-
 from functools import cache
 
 import pytest

@@ -1,7 +1,5 @@
 """`symmetric=` is tested for any number of ids: an order that the merged search never meets must not hide a flaw."""
 
-from __future__ import annotations
-
 from collections.abc import Callable
 from typing import Any, NewType
 

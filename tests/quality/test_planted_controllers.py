@@ -1,7 +1,5 @@
 """Every property of controllers can fail: each defect in a reconcile function breaks exactly the expected ones."""
 
-from __future__ import annotations
-
 from typing import Any
 
 import pytest

@@ -3,8 +3,6 @@
 The defects are in tests/planted, one file per area.
 """
 
-from __future__ import annotations
-
 import pytest
 from planted import DEFECTS
 from planted.defect import Defect, checked, healthy_verdicts, refuted, verdicts, worst

@@ -4,8 +4,6 @@ A check verifies this only where these reports are settled, and trusts it where 
 behind. Here they get other values, in random runs of systems that together use everything that the model can do.
 """
 
-from __future__ import annotations
-
 import random
 from functools import cache
 

@@ -1,7 +1,5 @@
 """A check that cannot fail is worth nothing: some manifests refute each default property, unless it is a law."""
 
-from __future__ import annotations
-
 import json
 import re
 from pathlib import Path

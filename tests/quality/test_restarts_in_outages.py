@@ -1,7 +1,5 @@
 """An exited container has to restart while the control plane is away, if the built-in kubelet would restart it."""
 
-from __future__ import annotations
-
 import pytest
 from planted.two_events import restart_only_with_the_apiserver
 from support.harness.effort import only_if_full

@@ -1,7 +1,5 @@
 """Each premise of the arguments about room is needed: without it, a named input gets a false proof."""
 
-from __future__ import annotations
-
 from functools import partial
 
 import attrs

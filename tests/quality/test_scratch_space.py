@@ -1,7 +1,5 @@
 """A function may be pure although one statement leaves something for the next in an object outside the state."""
 
-from __future__ import annotations
-
 import array
 import dataclasses
 import decimal

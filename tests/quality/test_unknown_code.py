@@ -1,7 +1,5 @@
 """Statements are traced wherever they may enter code that their source does not show, and only there."""
 
-from __future__ import annotations
-
 import copy
 import copyreg
 import enum

@@ -1,7 +1,5 @@
 """cachetools' TTLCache against a specification of what its manual says."""
 
-from __future__ import annotations
-
 from typing import Literal, NewType
 
 import pytest

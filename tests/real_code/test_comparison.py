@@ -1,7 +1,5 @@
 """Which values of real code equal those of a specification."""
 
-from __future__ import annotations
-
 import dataclasses
 import enum
 from collections import deque

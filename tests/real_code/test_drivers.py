@@ -1,7 +1,5 @@
 """What a driver may do, and what `conforms` says about one that is wrong."""
 
-from __future__ import annotations
-
 import asyncio
 import itertools
 import threading

@@ -3,8 +3,6 @@
 `lock` blocks, so it is two actions: `request` sends the call, and `collect` waits for its answer.
 """
 
-from __future__ import annotations
-
 import base64
 import json
 import shutil

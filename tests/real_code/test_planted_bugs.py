@@ -1,7 +1,5 @@
 """`conforms` finds each bug that is planted in a lock service, and none in the correct one."""
 
-from __future__ import annotations
-
 import pytest
 from support.systems.leased_lock import OPTIONS, Locks, system
 

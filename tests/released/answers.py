@@ -1,7 +1,5 @@
 """Reads what commands write for other programs."""
 
-from __future__ import annotations
-
 import json
 from collections.abc import Iterable, Iterator, Mapping
 from pathlib import Path

@@ -1,7 +1,5 @@
 """Runs the tests that a user wrote or pinned for a release."""
 
-from __future__ import annotations
-
 import os
 import subprocess
 import sys

@@ -3,8 +3,6 @@
 A stored file is named by its path below this folder, without `.gz`, such as `0.4.0/traces/rollout.json`.
 """
 
-from __future__ import annotations
-
 import gzip
 import re
 from collections.abc import Iterable

@@ -1,7 +1,5 @@
 """The stored JSON of a check or a drill is a baseline that knows all its findings, and no others."""
 
-from __future__ import annotations
-
 import shutil
 
 import pytest

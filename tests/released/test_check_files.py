@@ -1,7 +1,5 @@
 """Each stored check file opens, and its keys keep their effect."""
 
-from __future__ import annotations
-
 from pathlib import Path
 
 import pytest

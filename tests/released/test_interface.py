@@ -3,8 +3,6 @@
 The lists in `interface/` were generated from that release. After 0.10.0, they have only what a release has added.
 """
 
-from __future__ import annotations
-
 import inspect
 import json
 import re

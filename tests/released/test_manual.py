@@ -4,8 +4,6 @@ Each page has a folder in `manual/`. A line of its commands.txt has an exit code
 number of that line has the files that the reader writes or changes before that command.
 """
 
-from __future__ import annotations
-
 import os
 import re
 import shutil

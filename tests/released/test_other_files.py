@@ -1,7 +1,5 @@
 """The stored files of kinds, logs, saved dumps, news and example databases open whole."""
 
-from __future__ import annotations
-
 from pathlib import Path
 
 import pytest

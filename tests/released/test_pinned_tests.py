@@ -1,7 +1,5 @@
 """Each stored pinned test fails on its flaw, and passes once that is mended."""
 
-from __future__ import annotations
-
 import shutil
 from collections import Counter
 from pathlib import Path

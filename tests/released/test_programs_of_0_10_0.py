@@ -1,7 +1,5 @@
 """The scripts, tests and workflow of a user of 0.10.0 keep working, beyond the examples of its manual."""
 
-from __future__ import annotations
-
 import shutil
 from pathlib import Path
 from xml.etree import ElementTree as ET

@@ -1,7 +1,5 @@
 """The tests and the workflow of a user of 0.11.0 keep working, beyond the examples of its manual."""
 
-from __future__ import annotations
-
 import shutil
 
 import pytest

@@ -1,7 +1,5 @@
 """Each stored trace is drawn as it was recorded, and replays while today's model agrees."""
 
-from __future__ import annotations
-
 import json
 import runpy
 import shutil

@@ -1,7 +1,5 @@
 """`.ci/compile.py --check` passes only if the libraries are exactly what the pinned tools build."""
 
-from __future__ import annotations
-
 import runpy
 import sys
 from pathlib import Path

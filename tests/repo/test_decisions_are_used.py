@@ -1,7 +1,5 @@
 """What the tables of Kubernetes test is what runs: the package reaches every definition in `decisions/`."""
 
-from __future__ import annotations
-
 import ast
 from collections import defaultdict
 from collections.abc import Iterator, Mapping

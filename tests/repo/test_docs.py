@@ -15,8 +15,6 @@ Shown output may be incomplete: a line `...` stands for any lines, and `...` in 
 compared. The shown lines must occur in the real output in the same order.
 """
 
-from __future__ import annotations
-
 import ast
 import os
 import re

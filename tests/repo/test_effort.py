@@ -1,7 +1,5 @@
 """The profiles draw what tests/README.md says, and the costly tests are those with the dearest cases."""
 
-from __future__ import annotations
-
 from types import SimpleNamespace
 
 import pytest

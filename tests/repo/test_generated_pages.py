@@ -1,7 +1,5 @@
 """The generated parts of the manual are up to date. `python .ci/fill_pages.py` writes them again."""
 
-from __future__ import annotations
-
 import subprocess
 import sys
 from pathlib import Path

@@ -1,7 +1,5 @@
 """The script that brings helm, kustomize and kubectl to the action and the image, with a server that plays a maker."""
 
-from __future__ import annotations
-
 import hashlib
 import os
 import runpy

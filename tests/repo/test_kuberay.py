@@ -1,7 +1,5 @@
 """The manifest that runs a check with KubeRay."""
 
-from __future__ import annotations
-
 import pytest
 import yaml
 

@@ -1,7 +1,5 @@
 """The manual lists the assumptions that every check prints, and the components name their sources."""
 
-from __future__ import annotations
-
 import sys
 
 from support.harness.checkout import Checkout

@@ -1,7 +1,5 @@
 """What a command loads: no slow library that it does not need, and nothing of Kubernetes for a specification."""
 
-from __future__ import annotations
-
 import subprocess
 import sys
 from pathlib import Path

@@ -1,7 +1,5 @@
 """README, documentation and changelog: commands that run, links that work, and versions that agree."""
 
-from __future__ import annotations
-
 import importlib.metadata
 import re
 from pathlib import Path

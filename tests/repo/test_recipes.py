@@ -1,7 +1,5 @@
 """Each recipe of the manual, taken from its file, fails for README's flawed manifest and passes for its fix."""
 
-from __future__ import annotations
-
 import re
 import shlex
 import sys

@@ -1,7 +1,5 @@
 """No release is missing from tests/released, and none is tested with less than the shipped product."""
 
-from __future__ import annotations
-
 import re
 import runpy
 

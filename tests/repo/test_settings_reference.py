@@ -1,7 +1,5 @@
 """The table of settings, from which `clusterproof list` and docs/reference/configuration.md are made."""
 
-from __future__ import annotations
-
 import re
 
 import pytest

@@ -1,7 +1,5 @@
 """The tests run on this checkout, with settings that let their files share a name."""
 
-from __future__ import annotations
-
 import importlib.util
 import os
 import subprocess

@@ -1,7 +1,5 @@
 """A run names each missing program and folder once, and no test reads a folder beside the checkout unannounced."""
 
-from __future__ import annotations
-
 import os
 import re
 import shutil

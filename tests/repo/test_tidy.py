@@ -1,7 +1,5 @@
 """Rules for every file: sizes, names and docstrings."""
 
-from __future__ import annotations
-
 import ast
 import re
 from collections.abc import Iterator

@@ -1,7 +1,5 @@
 """Only `decide` sets a verdict, and only a search can give it a proof."""
 
-from __future__ import annotations
-
 import ast
 
 import pytest

@@ -1,7 +1,5 @@
 """The wheel and the sdist contain the whole package, and nothing else."""
 
-from __future__ import annotations
-
 import shutil
 import subprocess
 import sys

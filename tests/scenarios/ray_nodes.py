@@ -3,8 +3,6 @@
 `ray start` cannot be used for this, because its API server asks in which cloud it runs, whatever the settings.
 """
 
-from __future__ import annotations
-
 import json
 import os
 import secrets

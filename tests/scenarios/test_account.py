@@ -1,7 +1,5 @@
 """Pairs of a flawed input that fails and a mended one that passes, for what the input obliges a check to answer."""
 
-from __future__ import annotations
-
 from pathlib import Path
 
 import attrs

@@ -1,7 +1,5 @@
 """The advice names the real reason, the steps that the API server accepts, and the cells that it mends."""
 
-from __future__ import annotations
-
 import json
 from pathlib import Path
 from typing import Any

@@ -3,8 +3,6 @@
 A mistake here is a false pass or a false alarm, so these tests stay quick whatever they take.
 """
 
-from __future__ import annotations
-
 import xml.etree.ElementTree as ET
 
 import pytest

@@ -1,7 +1,5 @@
 """The explanation of a cluster's counterexample names the guilty step, and offers no fix for the user's own."""
 
-from __future__ import annotations
-
 from pathlib import Path
 from typing import Any
 

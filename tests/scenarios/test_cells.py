@@ -1,7 +1,5 @@
 """With events, every output comes from the cells of the table, and a cell says what qualifies it."""
 
-from __future__ import annotations
-
 import json
 import re
 import warnings

@@ -1,7 +1,5 @@
 """A mistake whose harm is certain fails every command and every test, whatever the question."""
 
-from __future__ import annotations
-
 import json
 import xml.etree.ElementTree as ET
 from pathlib import Path

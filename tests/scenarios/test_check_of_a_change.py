@@ -1,7 +1,5 @@
 """`check --from`: what counts as changed, and what counts as new."""
 
-from __future__ import annotations
-
 import ast
 import json
 import subprocess

@@ -1,7 +1,5 @@
 """Pods that wait for their peers, for a lock or for each other: flawed versions fail, and their fixes pass."""
 
-from __future__ import annotations
-
 import json
 from pathlib import Path
 

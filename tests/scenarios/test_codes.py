@@ -1,7 +1,5 @@
 """One flaw has one code in every command, by which users look it up and accept it."""
 
-from __future__ import annotations
-
 import json
 from pathlib import Path
 

@@ -3,8 +3,6 @@
 The scopes are small; other scenarios prove the complete example.
 """
 
-from __future__ import annotations
-
 from pathlib import Path
 from typing import Any
 

@@ -1,7 +1,5 @@
 """`clusterproof explore`: what it finds, what it reports about its coverage, and what it remembers."""
 
-from __future__ import annotations
-
 import sys
 import time
 from pathlib import Path

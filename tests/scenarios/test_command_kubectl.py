@@ -1,7 +1,5 @@
 """`clusterproof kubectl` on traces and clusters, from the command line to the exit code."""
 
-from __future__ import annotations
-
 import json
 import shutil
 from collections.abc import Callable, Iterator

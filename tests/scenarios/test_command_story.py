@@ -1,7 +1,5 @@
 """`clusterproof story`: four steps from apply to running, and the experiment with the control plane."""
 
-from __future__ import annotations
-
 from pathlib import Path
 
 import pytest

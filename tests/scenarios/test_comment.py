@@ -1,7 +1,5 @@
 """`clusterproof comment` after a check and a drill of one change: what is news, and that each flaw appears once."""
 
-from __future__ import annotations
-
 import re
 from collections.abc import Callable
 from pathlib import Path

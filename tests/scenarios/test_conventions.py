@@ -1,7 +1,5 @@
 """`explore` follows the conventions of Hypothesis and pytest."""
 
-from __future__ import annotations
-
 from collections.abc import Callable, Iterator
 from importlib.machinery import SourceFileLoader
 from typing import Any

@@ -1,7 +1,5 @@
 """The number of cores changes how long a command takes, and nothing that it says or writes."""
 
-from __future__ import annotations
-
 import re
 import subprocess
 import sys

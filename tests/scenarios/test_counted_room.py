@@ -1,7 +1,5 @@
 """What the commands make of described nodes and dumps. tests/differential/test_room.py tests the arguments."""
 
-from __future__ import annotations
-
 from pathlib import Path
 
 import pytest

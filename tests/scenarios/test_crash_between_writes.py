@@ -1,7 +1,5 @@
 """`explore` finds the crash of an own process between two writes, among all events."""
 
-from __future__ import annotations
-
 from typing import Any
 
 import pytest

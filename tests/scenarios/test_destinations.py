@@ -1,7 +1,5 @@
 """Each cluster to which Argo CD or Flux deploy workloads is an environment."""
 
-from __future__ import annotations
-
 from pathlib import Path
 
 import pytest

@@ -1,7 +1,5 @@
 """`drill --drain` accounts for every pod on the node, and its exit code is the answer."""
 
-from __future__ import annotations
-
 from copy import deepcopy
 from pathlib import Path
 

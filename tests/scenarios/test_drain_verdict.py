@@ -1,7 +1,5 @@
 """`--node` on a running cluster begins with its verdict, which comes from the pods that exist."""
 
-from __future__ import annotations
-
 import re
 from collections.abc import Callable
 from pathlib import Path

@@ -1,7 +1,5 @@
 """`clusterproof.testing.drill`: what fails it, what it returns, and charts with values."""
 
-from __future__ import annotations
-
 import re
 import shutil
 from pathlib import Path

@@ -1,7 +1,5 @@
 """A drill answers for manifests that are odd or large, as long as Kubernetes accepts them."""
 
-from __future__ import annotations
-
 import pytest
 from support.harness.commands import Ran, run_on
 

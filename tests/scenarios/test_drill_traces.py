@@ -1,7 +1,5 @@
 """The outages of a drill as traces of the model."""
 
-from __future__ import annotations
-
 import json
 from pathlib import Path
 

@@ -4,8 +4,6 @@ A file says what it shows, then has the command, the manifests and the answers. 
 `pytest tests/scenarios/test_drills.py --rewrite-snapshots` writes the answers again; read the diff.
 """
 
-from __future__ import annotations
-
 import json
 import shlex
 from collections.abc import Iterator

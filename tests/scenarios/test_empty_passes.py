@@ -1,7 +1,5 @@
 """Neither a trial nor a random search of a cluster passes where it has shown nothing."""
 
-from __future__ import annotations
-
 from pathlib import Path
 
 import pytest

@@ -1,7 +1,5 @@
 """A cluster whose first deployment never comes to rest is searched from `kubectl apply`, however it is asked."""
 
-from __future__ import annotations
-
 import json
 from pathlib import Path
 from typing import Any

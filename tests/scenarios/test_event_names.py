@@ -1,7 +1,5 @@
 """People read and type `drain`, while programs and files keep the name `upgrade`."""
 
-from __future__ import annotations
-
 import json
 from pathlib import Path
 

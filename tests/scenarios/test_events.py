@@ -1,7 +1,5 @@
 """`--event`: a flawed application is REFUTED, its mended version is PROVED, and invented nodes raise no alarm."""
 
-from __future__ import annotations
-
 import re
 import subprocess
 import sys

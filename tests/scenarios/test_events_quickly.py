@@ -3,8 +3,6 @@
 These tests stay quick whatever they take, because they cover the main job. A new event needs a pair in `PAIR_OF_EVENT`.
 """
 
-from __future__ import annotations
-
 import pytest
 from support.kubernetes.builder import as_text
 from support.kubernetes.checked_dumps import checked

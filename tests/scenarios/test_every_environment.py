@@ -1,7 +1,5 @@
 """A check covers every environment that is declared or guessed, and with `--from` each one that is touched."""
 
-from __future__ import annotations
-
 import json
 import shlex
 from pathlib import Path

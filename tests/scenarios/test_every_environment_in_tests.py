@@ -1,7 +1,5 @@
 """Tests and drills cover every environment, whether it is declared or guessed."""
 
-from __future__ import annotations
-
 import json
 import re
 import warnings

@@ -1,7 +1,5 @@
 """Every kind of page takes real keys, shows its point on a phone, and has commands that repeat what it shows."""
 
-from __future__ import annotations
-
 import shlex
 from collections.abc import Callable
 from contextlib import chdir

@@ -3,8 +3,6 @@
 Scripts read nothing but this number, so these tests stay quick whatever they take. They look only at commands.
 """
 
-from __future__ import annotations
-
 import shutil
 import sys
 from contextlib import chdir

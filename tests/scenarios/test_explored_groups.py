@@ -1,7 +1,5 @@
 """The random search of a cluster under named faults, and the confirmation of what a group finds alone."""
 
-from __future__ import annotations
-
 import json
 from collections.abc import Callable
 from pathlib import Path

@@ -1,7 +1,5 @@
 """In a browser, the explorer lets a fault last, gives one answer, and saves what a run has broken."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 from pathlib import Path
 from typing import TYPE_CHECKING

@@ -1,7 +1,5 @@
 """In a browser, the explorer starts the events of `prove`, remembers what a run has broken, and notices edits."""
 
-from __future__ import annotations
-
 import re
 import shutil
 from collections.abc import Iterator

@@ -1,7 +1,5 @@
 """In a browser, the explorer keeps what the user holds, shows its answers, and fits its window."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 from typing import TYPE_CHECKING
 

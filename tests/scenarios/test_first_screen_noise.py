@@ -1,7 +1,5 @@
 """The first screen of a check leaves out what is false for the user's objects, and what nobody can act on."""
 
-from __future__ import annotations
-
 import pytest
 from support.harness.commands import run_on
 from support.kubernetes.builder import RECREATE, disk, mounts, scaled_object, thing, with_metadata, workload

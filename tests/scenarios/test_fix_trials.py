@@ -3,8 +3,6 @@
 After an intended change, `--rewrite-snapshots` writes the advice again; read the diff.
 """
 
-from __future__ import annotations
-
 import json
 import re
 import shlex

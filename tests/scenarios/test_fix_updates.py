@@ -1,7 +1,5 @@
 """A fix is tried as the user applies it: as a whole, and over the running pods."""
 
-from __future__ import annotations
-
 import json
 from pathlib import Path
 from typing import Any

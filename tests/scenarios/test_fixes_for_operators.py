@@ -1,7 +1,5 @@
 """A fix for the pods of an operator edits a field of the custom object, or nothing."""
 
-from __future__ import annotations
-
 import json
 
 import attrs

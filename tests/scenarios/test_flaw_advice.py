@@ -1,7 +1,5 @@
 """`check` names the field to change for what never recovers, and gives no advice that the drill knows to do harm."""
 
-from __future__ import annotations
-
 import json
 from pathlib import Path
 from typing import Any

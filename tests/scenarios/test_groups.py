@@ -1,7 +1,5 @@
 """Large manifests: workloads that cannot affect each other are checked separately, with one common result."""
 
-from __future__ import annotations
-
 import json
 from collections import Counter
 from pathlib import Path

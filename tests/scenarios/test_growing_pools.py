@@ -1,7 +1,5 @@
 """A shortage that a new node would end is a condition, and any other is a finding."""
 
-from __future__ import annotations
-
 import pytest
 from support.harness.commands import Ran
 from support.harness.effort import all_if_full, only_if_full

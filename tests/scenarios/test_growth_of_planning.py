@@ -1,7 +1,5 @@
 """Planning grows with the number of workloads, and builds only the groups that are selected."""
 
-from __future__ import annotations
-
 import cProfile
 import json
 import pickle

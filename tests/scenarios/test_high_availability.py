@@ -2,8 +2,6 @@
 stops writes, and workloads keep running.
 """
 
-from __future__ import annotations
-
 from collections.abc import Sequence
 from pathlib import Path
 from typing import Any

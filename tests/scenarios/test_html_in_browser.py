@@ -1,7 +1,5 @@
 """Reports in a real browser, if Chromium is on the PATH."""
 
-from __future__ import annotations
-
 from base64 import b64encode
 from pathlib import Path
 from typing import TYPE_CHECKING

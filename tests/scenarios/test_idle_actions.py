@@ -1,7 +1,5 @@
 """An action that never happens proves nothing, and pytest warns of it as the command does."""
 
-from __future__ import annotations
-
 import subprocess
 import sys
 

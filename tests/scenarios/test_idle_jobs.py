@@ -1,7 +1,5 @@
 """A Job is searched only if it may block a drain, and one that is not searched is never called proved."""
 
-from __future__ import annotations
-
 import pytest
 from support.harness.commands import run_on
 from support.kubernetes.builder import budget, disk, job, workload

@@ -1,7 +1,5 @@
 """Ctrl-C ends a run of pytest, and not only the search that it strikes."""
 
-from __future__ import annotations
-
 import pkgutil
 import signal
 from contextlib import redirect_stdout

@@ -1,7 +1,5 @@
 """Ctrl-C ends each stage of a command: little work follows, the report has its findings, and nothing else passes."""
 
-from __future__ import annotations
-
 import json
 import math
 import pkgutil

@@ -1,7 +1,5 @@
 """Nothing runs under Python's JIT, which has miscompiled a search."""
 
-from __future__ import annotations
-
 import sys
 from pathlib import Path
 

@@ -1,7 +1,5 @@
 """A hundred workers: random walks through such a cluster, and checks that end."""
 
-from __future__ import annotations
-
 import json
 from pathlib import Path
 

@@ -1,7 +1,5 @@
 """The logs of a lock service show the bugs that are planted in it, also with gaps and with overlapping calls."""
 
-from __future__ import annotations
-
 import gc
 import itertools
 import time

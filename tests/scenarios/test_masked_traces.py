@@ -1,7 +1,5 @@
 """A trace that embeds manifests has masks for their credentials, is private, and replays."""
 
-from __future__ import annotations
-
 import io
 import json
 import re

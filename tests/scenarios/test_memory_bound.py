@@ -1,7 +1,5 @@
 """A bound on memory, with a model that grows forever."""
 
-from __future__ import annotations
-
 import subprocess
 import sys
 from pathlib import Path

@@ -1,7 +1,5 @@
 """A search that lacks placements can prove nothing, so it goes on only where it may still refute something."""
 
-from __future__ import annotations
-
 import pytest
 from support.harness.commands import run_on
 from support.kubernetes.builder import ZONE, apart, budget, spread, workload

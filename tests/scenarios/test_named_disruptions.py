@@ -1,7 +1,5 @@
 """A run has exactly the disruptions that the user names, and loses no refutation by taking the path of events."""
 
-from __future__ import annotations
-
 import shlex
 from functools import partial
 from pathlib import Path

@@ -1,7 +1,5 @@
 """Naming the properties that events have anyway changes no model."""
 
-from __future__ import annotations
-
 import attrs
 import pytest
 from support.harness.commands import run_on

@@ -1,7 +1,5 @@
 """A cell whose runs needed an excuse reads `may wait`, and one whose runs needed none stays as it is."""
 
-from __future__ import annotations
-
 from pathlib import Path
 
 import pytest

@@ -1,7 +1,5 @@
 """Nodes of a release that is not modelled, and objects that only newer releases accept."""
 
-from __future__ import annotations
-
 from pathlib import Path
 
 import pytest

@@ -1,7 +1,5 @@
 """A report shows what to type or edit next: the names of events, the steps of a fix, and the end of a wait."""
 
-from __future__ import annotations
-
 import json
 import re
 import shutil

@@ -1,7 +1,5 @@
 """A flaw fails wherever it stands and however bad it is, and what may be meant so still passes."""
 
-from __future__ import annotations
-
 from pathlib import Path
 
 import pytest

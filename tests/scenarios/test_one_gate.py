@@ -1,7 +1,5 @@
 """`prove --from` fails for all that `drill --from --fail-on breakage` fails, and says each flaw once."""
 
-from __future__ import annotations
-
 import json
 import shlex
 from pathlib import Path

@@ -1,7 +1,5 @@
 """Every command and every function for tests asks the same question, unless the user names another one."""
 
-from __future__ import annotations
-
 import xml.etree.ElementTree as ET
 from pathlib import Path
 

@@ -1,7 +1,5 @@
 """Equal workers share one trace and one picture, and different flaws keep their own."""
 
-from __future__ import annotations
-
 import json
 import re
 from pathlib import Path

@@ -1,7 +1,5 @@
 """The few steps of an outage: which are kept, and how they are drawn."""
 
-from __future__ import annotations
-
 import json
 from pathlib import Path
 from typing import Any

@@ -1,7 +1,5 @@
 """`explore --overlaps`: which pairs of events are findings, their fixes, and the exit codes."""
 
-from __future__ import annotations
-
 import time
 from pathlib import Path
 from typing import Any

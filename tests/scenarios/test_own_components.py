@@ -1,7 +1,5 @@
 """A test's own faults and controllers in a cluster, and what `@about` sees."""
 
-from __future__ import annotations
-
 from typing import Any
 
 import pytest

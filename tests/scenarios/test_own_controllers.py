@@ -1,7 +1,5 @@
 """The examples of custom controllers have the documented verdicts and numbers of states."""
 
-from __future__ import annotations
-
 from pathlib import Path
 from typing import Any
 

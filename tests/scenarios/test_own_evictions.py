@@ -1,7 +1,5 @@
 """A test's own component evicts: the answers of the Eviction API, the limits of proofs, and the explanations."""
 
-from __future__ import annotations
-
 from functools import partial, singledispatch
 from typing import Any
 

@@ -1,7 +1,5 @@
 """A cluster with own actions or properties is drawn with the lanes of its pods, once for each flaw."""
 
-from __future__ import annotations
-
 from pathlib import Path
 from typing import Any
 from xml.etree.ElementTree import fromstring

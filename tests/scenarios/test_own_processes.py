@@ -1,7 +1,5 @@
 """A test's own processes in a cluster."""
 
-from __future__ import annotations
-
 import itertools
 import re
 import shutil

@@ -1,7 +1,5 @@
 """What a proof with a test's own code must still cover: later options, other sizes, and other workloads."""
 
-from __future__ import annotations
-
 from collections.abc import Callable
 from pathlib import Path
 from typing import Any

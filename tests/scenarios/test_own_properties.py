@@ -1,7 +1,5 @@
 """Tests of manifests in Python: `system_from` has the nodes and groups of the commands, and takes own properties."""
 
-from __future__ import annotations
-
 from pathlib import Path
 from typing import Any
 

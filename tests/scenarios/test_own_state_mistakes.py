@@ -1,7 +1,5 @@
 """Mistakes in the fields that a test adds to a cluster."""
 
-from __future__ import annotations
-
 from collections.abc import Callable, Hashable
 from dataclasses import dataclass
 from typing import Any, Literal, LiteralString, NewType

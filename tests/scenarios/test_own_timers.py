@@ -1,7 +1,5 @@
 """A process on a cluster keeps a Timer."""
 
-from __future__ import annotations
-
 from typing import Any
 
 import attrs

@@ -1,7 +1,5 @@
 """The page and the traces of a failure belong to their test."""
 
-from __future__ import annotations
-
 import re
 from pathlib import Path
 

@@ -1,7 +1,5 @@
 """`--part 2/4`: several machines share a check, and together they give the answers of one."""
 
-from __future__ import annotations
-
 from collections.abc import Sequence
 from pathlib import Path
 from typing import Any

@@ -1,7 +1,5 @@
 """A test calls the built-in components, and replaces their actions."""
 
-from __future__ import annotations
-
 import re
 from pathlib import Path
 from typing import Any

@@ -1,7 +1,5 @@
 """A password in a field of the wrong type appears in no output."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 from functools import cache
 from pathlib import Path

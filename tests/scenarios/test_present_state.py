@@ -1,7 +1,5 @@
 """Drills of dumps start from the state that they show, and say what is wrong with it."""
 
-from __future__ import annotations
-
 import json
 from pathlib import Path
 

@@ -1,7 +1,5 @@
 """Reports explain the exceptions and deadlocks of processes, and draw each process in a lane."""
 
-from __future__ import annotations
-
 from pathlib import Path
 from typing import Any, Literal
 

@@ -1,7 +1,5 @@
 """Every command that takes a specification takes one with processes."""
 
-from __future__ import annotations
-
 import json
 import re
 import runpy

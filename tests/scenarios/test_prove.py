@@ -1,7 +1,5 @@
 """`clusterproof prove`: its paths, its defaults, and the rollouts that a change starts."""
 
-from __future__ import annotations
-
 import io
 import shutil
 import subprocess

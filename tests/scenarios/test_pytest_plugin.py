@@ -1,7 +1,5 @@
 """The pytest plugin from end to end: it collects check files, judges them, and reports what is wrong."""
 
-from __future__ import annotations
-
 import shlex
 import subprocess
 import sys

@@ -1,7 +1,5 @@
 """A check on a Ray cluster says the same as on one machine, whatever happens to the cluster."""
 
-from __future__ import annotations
-
 import json
 import re
 import signal

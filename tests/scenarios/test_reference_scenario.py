@@ -1,7 +1,5 @@
 """The reference scenario: three replicas on two workers, and a control plane that stops and starts again."""
 
-from __future__ import annotations
-
 import pytest
 from support.harness.effort import only_if_full
 from support.systems.builtin import NO_FAULTS, WORKER, WORKER2, check, example, verdicts

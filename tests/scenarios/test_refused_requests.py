@@ -1,7 +1,5 @@
 """Webhooks that refuse taints, deletions and ReplicaSets, and failures at the maximum of an autoscaler."""
 
-from __future__ import annotations
-
 from pathlib import Path
 
 import pytest

@@ -1,7 +1,5 @@
 """Stored files still match after the words of a finding have changed."""
 
-from __future__ import annotations
-
 from pathlib import Path
 
 import pytest

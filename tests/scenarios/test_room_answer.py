@@ -1,7 +1,5 @@
 """The answer about the loss of a described node claims nothing that a cell contradicts."""
 
-from __future__ import annotations
-
 from pathlib import Path
 
 import pytest

@@ -1,7 +1,5 @@
 """A test's own controller reads and assigns `c.deployments[d].replicas`."""
 
-from __future__ import annotations
-
 import pytest
 from support.harness.effort import all_if_full
 from support.kubernetes.clusters import CPU, autoscaler, deployment, quota

@@ -2,8 +2,6 @@
 with the node that has the highest score.
 """
 
-from __future__ import annotations
-
 from pathlib import Path
 
 import pytest

@@ -1,7 +1,5 @@
 """A pod that can return only to its drained worker needs the drain of all other workloads to end."""
 
-from __future__ import annotations
-
 from pathlib import Path
 from unittest import mock
 

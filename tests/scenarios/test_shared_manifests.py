@@ -1,7 +1,5 @@
 """Real manifests of many projects are loaded, or refused in one line."""
 
-from __future__ import annotations
-
 import csv
 import json
 import re

@@ -1,7 +1,5 @@
 """Control-plane nodes that take pods, and the limits that hold for a whole input."""
 
-from __future__ import annotations
-
 from pathlib import Path
 from typing import Any
 

@@ -1,7 +1,5 @@
 """A pool that is too small is one finding, with a picture of its nodes and a tried fix."""
 
-from __future__ import annotations
-
 import json
 from pathlib import Path
 

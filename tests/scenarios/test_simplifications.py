@@ -1,7 +1,5 @@
 """Whatever a search leaves out or invents is played back, or limits its cells. Each flaw has a mended twin."""
 
-from __future__ import annotations
-
 import json
 from pathlib import Path
 

@@ -1,7 +1,5 @@
 """Size alone fails no run: large searches are left to their simulations, and shared volumes join no workloads."""
 
-from __future__ import annotations
-
 import re
 from itertools import pairwise
 from pathlib import Path

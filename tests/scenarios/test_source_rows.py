@@ -1,7 +1,5 @@
 """Every guessed environment is checked, and a report on several sources begins with a row for each."""
 
-from __future__ import annotations
-
 import re
 from pathlib import Path
 

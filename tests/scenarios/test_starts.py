@@ -1,7 +1,5 @@
 """A check and a drill agree on pods that are refused, and name the same gates."""
 
-from __future__ import annotations
-
 from pathlib import Path
 
 import pytest

@@ -1,7 +1,5 @@
 """A Job need not recover from events, but it fails the default question if its pod can never get a node."""
 
-from __future__ import annotations
-
 import pytest
 from support.harness.commands import run_on
 from support.harness.effort import all_if_full

@@ -1,7 +1,5 @@
 """Text stays inside its box in every picture, as a browser measures it, also with a substitute font."""
 
-from __future__ import annotations
-
 import subprocess
 from pathlib import Path
 from typing import TYPE_CHECKING, Any

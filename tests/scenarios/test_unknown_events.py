@@ -1,7 +1,5 @@
 """A new event whose fault declares no effects gets a right verdict, or none."""
 
-from __future__ import annotations
-
 import json
 import subprocess
 import sys

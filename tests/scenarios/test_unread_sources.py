@@ -1,7 +1,5 @@
 """`--from` beside a source that was not read: `prove` and `drill` fail only if the change may affect it."""
 
-from __future__ import annotations
-
 from pathlib import Path
 
 import pytest

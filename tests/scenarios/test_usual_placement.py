@@ -1,7 +1,5 @@
 """Runs that begin where the default scheduler puts the pods, and findings that need another placement."""
 
-from __future__ import annotations
-
 from pathlib import Path
 from unittest.mock import Mock
 

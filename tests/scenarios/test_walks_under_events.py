@@ -1,7 +1,5 @@
 """With a test's own actions, `explore` lets events strike between any two steps, and `check` says that it does not."""
 
-from __future__ import annotations
-
 import warnings
 from pathlib import Path
 from typing import Any

@@ -1,7 +1,5 @@
 """A liveness counterexample marks the step after which there is no way back, and marks nothing in doubt."""
 
-from __future__ import annotations
-
 import json
 from pathlib import Path
 from typing import Any

@@ -1,7 +1,5 @@
 """In a browser, a report and its window of steps fit the screen, and follow the keys and the history."""
 
-from __future__ import annotations
-
 from contextlib import chdir
 from pathlib import Path
 from typing import TYPE_CHECKING

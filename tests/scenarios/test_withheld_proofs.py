@@ -1,7 +1,5 @@
 """No report calls proved what an error denies, one flaw gives one error, and each caveat can be traced."""
 
-from __future__ import annotations
-
 from pathlib import Path
 from typing import Any
 

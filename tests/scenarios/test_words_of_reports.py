@@ -1,7 +1,5 @@
 """Details agree with the counterexample, and advice says what to do."""
 
-from __future__ import annotations
-
 from pathlib import Path
 
 import pytest

@@ -1,7 +1,5 @@
 """Data in a folder of one node, and two pods of a rollout on the same files, get a caveat and pass."""
 
-from __future__ import annotations
-
 from typing import Any
 
 import pytest

@@ -1,7 +1,5 @@
 """Both commands play clients together with their servers: `check` with one event, and `explore` with several."""
 
-from __future__ import annotations
-
 import json
 import runpy
 import subprocess

@@ -1,7 +1,5 @@
 """A bridge for one car at a time, whose traffic does not look: something to refute for the snapshots."""
 
-from __future__ import annotations
-
 from typing import NewType
 
 from clusterproof import Claims, Component, Map, System, always, claim, eventually_always, require, state

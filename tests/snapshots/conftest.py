@@ -3,8 +3,6 @@
 After an intended change, `pytest tests/snapshots --rewrite-snapshots` writes the golden files again; check the diff.
 """
 
-from __future__ import annotations
-
 from collections.abc import Callable
 from pathlib import Path
 

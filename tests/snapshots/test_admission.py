@@ -1,7 +1,5 @@
 """Counterexamples about autoscalers, quotas, webhooks and namespaces, compared with golden files."""
 
-from __future__ import annotations
-
 from collections.abc import Callable
 from typing import Any
 

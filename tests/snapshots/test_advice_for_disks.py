@@ -1,7 +1,5 @@
 """The advice for a drain that hangs because a disk cannot leave its node."""
 
-from __future__ import annotations
-
 import pytest
 from support.harness.commands import run_on
 from support.kubernetes.builder import budget, disk, workload

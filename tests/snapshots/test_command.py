@@ -1,7 +1,5 @@
 """The output of the command compared with golden files; times and memory are masked."""
 
-from __future__ import annotations
-
 import re
 import sys
 from collections.abc import Callable

@@ -1,7 +1,5 @@
 """The control plane stops during an event, before the routes of a Service lead to its new pod."""
 
-from __future__ import annotations
-
 from collections.abc import Callable
 from pathlib import Path
 

@@ -1,7 +1,5 @@
 """Graphs: the path of a trace, a small state space, and the files to which they are written."""
 
-from __future__ import annotations
-
 import re
 import shutil
 import stat

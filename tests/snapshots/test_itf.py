@@ -1,7 +1,5 @@
 """Traces as JSON: nothing is lost by writing and reading, and damaged files are refused in one line."""
 
-from __future__ import annotations
-
 import contextlib
 import json
 

@@ -1,7 +1,5 @@
 """The output of kubectl for the built-in example, compared with golden files: deployed, and after a worker is lost."""
 
-from __future__ import annotations
-
 import shlex
 from collections.abc import Callable, Sequence
 from functools import cache

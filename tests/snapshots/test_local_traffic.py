@@ -1,7 +1,5 @@
 """A drain moves the pods away from the node behind the port on the host."""
 
-from __future__ import annotations
-
 from collections.abc import Callable
 from pathlib import Path
 

@@ -1,7 +1,5 @@
 """Sequence diagrams and tables for pull requests and step summaries."""
 
-from __future__ import annotations
-
 import re
 
 import pytest

@@ -1,7 +1,5 @@
 """Every error message of the language for wrong use, in one golden file."""
 
-from __future__ import annotations
-
 import functools
 import re
 from collections.abc import Callable

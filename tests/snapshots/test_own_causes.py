@@ -1,7 +1,5 @@
 """The explanation of a flaw in own code names the step or the line in which it differs from its mended twin."""
 
-from __future__ import annotations
-
 import re
 from collections.abc import Callable
 from typing import Any

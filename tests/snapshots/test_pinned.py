@@ -1,7 +1,5 @@
 """The regression test that `clusterproof pin` writes, compared with a golden file."""
 
-from __future__ import annotations
-
 from collections.abc import Callable
 from pathlib import Path
 

@@ -1,7 +1,5 @@
 """The sentence with which the finding of a scenario begins, and the lines about what was played."""
 
-from __future__ import annotations
-
 from itertools import combinations
 
 from clusterproof.checker.k8s.recovery.scenarios.sentences import sentence_of

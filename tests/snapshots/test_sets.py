@@ -1,7 +1,5 @@
 """Counterexamples about StatefulSets and DaemonSets, also with lost nodes or disks, compared with golden files."""
 
-from __future__ import annotations
-
 from collections.abc import Callable
 from typing import Any
 

@@ -1,7 +1,5 @@
 """The set of golden files is complete."""
 
-from __future__ import annotations
-
 from pathlib import Path
 
 

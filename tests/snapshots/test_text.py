@@ -1,7 +1,5 @@
 """The text of a trace on a terminal."""
 
-from __future__ import annotations
-
 import pytest
 from attrs import evolve
 from hypothesis import given

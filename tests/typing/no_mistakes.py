@@ -1,7 +1,5 @@
 """Every construct of the language with correct types, in which type checkers must find no error; never imported."""
 
-from __future__ import annotations
-
 from enum import Enum
 from typing import Literal, NewType
 

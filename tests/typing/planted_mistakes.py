@@ -1,7 +1,5 @@
 """Mistakes that a type checker has to find, each on a line marked `# mistake`; not a test, and never imported."""
 
-from __future__ import annotations
-
 from enum import Enum
 from typing import NewType
 

@@ -1,7 +1,5 @@
 """mypy and pyright find every planted mistake in its line, and no other error, without a plugin."""
 
-from __future__ import annotations
-
 import json
 import os
 import re

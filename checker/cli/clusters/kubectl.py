@@ -3,8 +3,6 @@
 The exit code is kubectl's, 0 or 1. 2: the arguments are wrong, or the trace is damaged.
 """
 
-from __future__ import annotations
-
 import argparse
 import sys
 from collections.abc import Callable, Sequence

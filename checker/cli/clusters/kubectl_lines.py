@@ -3,8 +3,6 @@
 Source: https://kubernetes.io/docs/reference/using-api/api-concepts/ and staging/src/k8s.io/kubectl/pkg/cmd/util
 """
 
-from __future__ import annotations
-
 from collections.abc import Callable, Iterator, Sequence
 from typing import Any
 

@@ -1,7 +1,5 @@
 """`clusterproof graph --map`: drills a cluster, and draws its map."""
 
-from __future__ import annotations
-
 import argparse
 from contextlib import closing
 

@@ -4,8 +4,6 @@
 The kubeconfig file is removed when the server ends.
 """
 
-from __future__ import annotations
-
 import argparse
 import json
 import os

@@ -1,7 +1,5 @@
 """The story as pictures: a sequence diagram of the four stages, and a trace."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator, Sequence
 from typing import Any
 

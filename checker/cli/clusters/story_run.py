@@ -1,7 +1,5 @@
 """The run that a story describes: from apply until nothing changes, and what a fault does then."""
 
-from __future__ import annotations
-
 from collections import Counter
 from collections.abc import Iterable, Iterator, Sequence
 from contextlib import contextmanager

@@ -1,7 +1,5 @@
 """`clusterproof comment`: one comment on a change, and whether it is worth posting."""
 
-from __future__ import annotations
-
 import argparse
 from pathlib import Path
 

@@ -1,7 +1,5 @@
 """`clusterproof completion`: the script that completes commands, options and files in a shell."""
 
-from __future__ import annotations
-
 import argparse
 import re
 from collections.abc import Iterator

@@ -1,7 +1,5 @@
 """`clusterproof drill`: what each event does to each Service, and what to change."""
 
-from __future__ import annotations
-
 import argparse
 import sys
 from collections.abc import Generator, Sequence

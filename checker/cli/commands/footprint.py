@@ -1,7 +1,5 @@
 """`clusterproof footprint`: which fields each action reads and writes, recorded while it runs."""
 
-from __future__ import annotations
-
 import argparse
 import random
 import re

@@ -1,7 +1,5 @@
 """`clusterproof list`: built-in systems, properties, faults, actions and settings."""
 
-from __future__ import annotations
-
 import argparse
 import sys
 

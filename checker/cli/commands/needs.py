@@ -1,7 +1,5 @@
 """`clusterproof needs`: prints the guessed dependencies as a check file, for the user to confirm or delete."""
 
-from __future__ import annotations
-
 import argparse
 
 from clusterproof.checker.answering.resolving import expanded

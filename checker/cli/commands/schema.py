@@ -1,7 +1,5 @@
 """`clusterproof schema`: the JSON Schema of check files, for editors."""
 
-from __future__ import annotations
-
 import argparse
 import json
 

@@ -1,7 +1,5 @@
 """`clusterproof validate`: whether some execution of a specification explains a log."""
 
-from __future__ import annotations
-
 import argparse
 import gc
 import json

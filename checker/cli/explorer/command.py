@@ -1,7 +1,5 @@
 """`clusterproof explorer`: a web server that listens only on this machine, and answers only its own page."""
 
-from __future__ import annotations
-
 import argparse
 import sys
 from collections.abc import Callable, Iterator, Mapping

@@ -1,7 +1,5 @@
 """Evaluates the properties on an execution so far (runtime monitoring)."""
 
-from __future__ import annotations
-
 from collections.abc import Iterable, Sequence
 from contextlib import suppress
 from typing import Literal, get_args

@@ -4,8 +4,6 @@ A repair is a step for which the specification sets no time limit, which was not
 gives a field the value back that the fault has taken from it. So a specification need not name its repairs.
 """
 
-from __future__ import annotations
-
 from collections.abc import Mapping, Sequence
 from typing import NamedTuple
 

@@ -1,7 +1,5 @@
 """Lets a system act by itself for several steps. Faults, repairs and users do nothing meanwhile."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 from typing import Literal
 

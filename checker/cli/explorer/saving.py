@@ -1,7 +1,5 @@
 """Writes an execution as traces: the part up to each failure, and all its steps."""
 
-from __future__ import annotations
-
 from collections.abc import Sequence
 from pathlib import Path
 

@@ -1,7 +1,5 @@
 """One user's exploration: where the choices lead, what is possible there, and which properties hold."""
 
-from __future__ import annotations
-
 from collections.abc import Sequence
 from pathlib import Path
 from typing import Any

@@ -1,7 +1,5 @@
 """The states that a user has visited, each under the choices that led to it."""
 
-from __future__ import annotations
-
 from collections.abc import Sequence
 from typing import Any
 

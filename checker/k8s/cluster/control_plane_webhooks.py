@@ -3,8 +3,6 @@
 Assumed workers get that label, so that such pods run at all. But in the real cluster, no lost worker holds them.
 """
 
-from __future__ import annotations
-
 import attrs
 
 from clusterproof.checker.k8s.cluster.selecting import selected

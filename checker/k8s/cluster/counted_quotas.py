@@ -5,8 +5,6 @@ the model, and the rest is a limit. A check of events leaves out a quota that no
 quota joins no workloads.
 """
 
-from __future__ import annotations
-
 from collections import Counter
 from collections.abc import Collection, Iterator, Sequence
 

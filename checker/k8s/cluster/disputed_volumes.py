@@ -3,8 +3,6 @@
 Its copies usually belong to two installations, and nothing says which of them a workload gets.
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 
 import attrs

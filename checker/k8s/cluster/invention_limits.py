@@ -1,7 +1,5 @@
 """The limits for what a preset makes up although the manifests ask for something else."""
 
-from __future__ import annotations
-
 from collections.abc import Collection, Iterator
 
 from clusterproof.checker.k8s.cluster.facts.storage import CLAIM, claims_of

@@ -3,8 +3,6 @@
 The pods of the workloads in the model go to these nodes. All other pods only take room there.
 """
 
-from __future__ import annotations
-
 from collections.abc import Collection, Iterator, Mapping, Sequence
 
 import attrs

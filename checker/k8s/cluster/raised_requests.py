@@ -6,8 +6,6 @@ A pod with a claim, or of a DaemonSet, is `unanswered` if it outgrows its node. 
 --drain`, and outside the namespace of `-n`.
 """
 
-from __future__ import annotations
-
 from collections import Counter
 from collections.abc import Iterator
 

@@ -1,7 +1,5 @@
 """Finds workloads by the labels of their pods, so that planning need not compare every pair of workloads."""
 
-from __future__ import annotations
-
 from collections.abc import Iterable
 
 from clusterproof.models.kubernetes import api

@@ -1,7 +1,5 @@
 """Runs a planned drill: plays the events, tries the fixes, and collects the result."""
 
-from __future__ import annotations
-
 from collections.abc import Callable, Iterable, Mapping, Sequence
 from collections.abc import Set as AbstractSet
 from typing import Any

@@ -1,7 +1,5 @@
 """The script of an event: a few actions of the model, one after the other."""
 
-from __future__ import annotations
-
 from collections.abc import Callable, Hashable, Iterable, Mapping, Sequence
 
 import attrs

@@ -1,7 +1,5 @@
 """The text of the check file that `clusterproof init` writes."""
 
-from __future__ import annotations
-
 import textwrap
 from collections.abc import Iterator, Mapping, Sequence
 

@@ -1,7 +1,5 @@
 """What `clusterproof init` says about its check file: the sources, what will be checked, and what will not."""
 
-from __future__ import annotations
-
 import textwrap
 from collections.abc import Iterator, Mapping, Sequence
 from pathlib import Path

@@ -1,7 +1,5 @@
 """A rule, and what every command knows about the manifests."""
 
-from __future__ import annotations
-
 import time
 from collections.abc import Callable, Iterable, Mapping, Sequence
 from types import ModuleType

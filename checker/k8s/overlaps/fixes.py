@@ -1,7 +1,5 @@
 """Tries the fixes of the drill against overlaps, and finds what they cost."""
 
-from __future__ import annotations
-
 from collections.abc import Collection, Iterator, Sequence
 
 import attrs

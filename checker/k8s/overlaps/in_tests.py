@@ -1,7 +1,5 @@
 """The search for overlaps as a test runs it: without a command line."""
 
-from __future__ import annotations
-
 from collections.abc import Callable
 from pathlib import Path
 

@@ -7,8 +7,6 @@ A pair of events is a finding if
 3. both are planned, or a tried fix without more pods ends both orders and makes nothing worse.
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterable, Iterator, Sequence
 
 from clusterproof.checker import work_clock

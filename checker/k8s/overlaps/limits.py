@@ -1,7 +1,5 @@
 """What limits the answer about each Service or workload: the facts and dependencies that overlaps do not simulate."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator, Mapping
 
 from clusterproof.checker.k8s.cluster.facts.commands import OVERLAPS

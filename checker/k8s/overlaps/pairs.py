@@ -1,7 +1,5 @@
 """Which events of the drill may overlap, and where each can start. Other processes get events by their names."""
 
-from __future__ import annotations
-
 from collections.abc import Sequence
 from itertools import combinations
 

@@ -3,8 +3,6 @@
 The claim is about pods and not about the Service, whose endpoints and routes multiply the states.
 """
 
-from __future__ import annotations
-
 from typing import Any
 
 import attrs

@@ -1,7 +1,5 @@
 """Looks for races: Hypothesis draws a pair that the sweep found harmless, a moment, and an order of the controllers."""
 
-from __future__ import annotations
-
 import random
 from collections import defaultdict
 from collections.abc import Sequence

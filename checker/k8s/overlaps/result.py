@@ -1,7 +1,5 @@
 """What the search for overlaps has found, from which all reports are made."""
 
-from __future__ import annotations
-
 from collections.abc import Mapping, Sequence
 from enum import Enum, auto
 

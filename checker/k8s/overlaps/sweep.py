@@ -3,8 +3,6 @@
 Events start only while all controllers are at rest, so an outage that is found here needs no race.
 """
 
-from __future__ import annotations
-
 from collections.abc import Callable, Collection, Iterator, Mapping, Sequence
 from functools import cached_property
 

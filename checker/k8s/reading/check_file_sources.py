@@ -1,7 +1,5 @@
 """Reads the entries under `sources` in a check file, and the forms that all its keys share."""
 
-from __future__ import annotations
-
 import re
 from collections.abc import Collection
 

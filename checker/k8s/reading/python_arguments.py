@@ -3,8 +3,6 @@
 Errors name the line of the call.
 """
 
-from __future__ import annotations
-
 import os
 from collections.abc import Iterable, Iterator, Mapping
 from enum import Enum

@@ -4,8 +4,6 @@ The repository is untrusted. So only git's plumbing runs, which starts no hook a
 the files itself. Links are written last, so that no file is written through one.
 """
 
-from __future__ import annotations
-
 import os
 import re
 import shlex

@@ -1,7 +1,5 @@
 """A part of a plan that is computed only if something reads it."""
 
-from __future__ import annotations
-
 from collections.abc import Callable
 
 

@@ -1,7 +1,5 @@
 """Makes named faults and actions one question of a plan, and chooses the properties that manifests can break."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 
 import attrs

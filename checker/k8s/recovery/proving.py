@@ -1,7 +1,5 @@
 """`check --event`: simulates each event, runs the list of searches, and joins their results."""
 
-from __future__ import annotations
-
 import io
 from collections import Counter
 from collections.abc import Callable, Iterator, Sequence

@@ -1,7 +1,5 @@
 """Checks only some cells of a plan: for `--workload`, `--part`, `--from` and the selected tests."""
 
-from __future__ import annotations
-
 from collections.abc import Callable, Collection, Sequence
 
 import attrs

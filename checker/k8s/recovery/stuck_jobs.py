@@ -4,8 +4,6 @@ No Job has to recover from an event, so most get no search. For a stuck one, the
 asks whether it finishes. This module only chooses where to ask; a failure always has a counterexample.
 """
 
-from __future__ import annotations
-
 from collections.abc import Collection
 
 from clusterproof.checker.k8s.cluster.whole import WholeCluster

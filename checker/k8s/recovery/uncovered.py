@@ -1,7 +1,5 @@
 """What would void a proof leaves the random runs of an event without an answer, too."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 
 from clusterproof.checker.k8s.recovery.alone import one_placement

@@ -1,7 +1,5 @@
 """Gives a verdict to each shortage that counting has found, and that no trace shows."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator, Sequence
 
 import attrs

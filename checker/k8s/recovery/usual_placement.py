@@ -3,8 +3,6 @@
 The scheduler may choose any node that fits, so such a finding stays REFUTED.
 """
 
-from __future__ import annotations
-
 from collections.abc import Callable, Sequence
 from contextlib import suppress
 

@@ -1,7 +1,5 @@
 """Simulates the events of a group on other inputs than its search has, within an allowance of steps."""
 
-from __future__ import annotations
-
 from collections.abc import Callable, Sequence
 from contextlib import suppress
 from typing import NamedTuple

@@ -1,7 +1,5 @@
 """Deploys a cluster so that its pods get given nodes. Unless a dump shows it, the scheduler may choose each."""
 
-from __future__ import annotations
-
 from collections import Counter
 from collections.abc import Callable, Mapping, Sequence
 from functools import partial

@@ -5,8 +5,6 @@ of them represents the others. A node that is cut off represents itself. Service
 different rules on each node, so every node keeps its own rules for them.
 """
 
-from __future__ import annotations
-
 from collections.abc import Collection, Sequence
 
 from clusterproof import Map, evolve

@@ -4,8 +4,6 @@ The plugins for resources see all pods of a node, and their answers are kept unt
 only the related pods: those that a selector of the incoming pod may match, and those whose terms may match it.
 """
 
-from __future__ import annotations
-
 from collections import Counter, defaultdict
 from collections.abc import Hashable, Iterator, Mapping, Sequence
 from functools import partial

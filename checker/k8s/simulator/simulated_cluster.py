@@ -1,7 +1,5 @@
 """A whole cluster in the simulator: the model's actions, with indexes for the scheduler and for kube-proxy."""
 
-from __future__ import annotations
-
 from collections.abc import Callable, Collection, Sequence
 from functools import lru_cache
 from typing import Any

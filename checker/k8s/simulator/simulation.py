@@ -1,7 +1,5 @@
 """Plays scenarios on the subject of an ordinary request, and turns those that fail into its counterexamples."""
 
-from __future__ import annotations
-
 from collections.abc import Collection, Iterable, Sequence
 from functools import cached_property
 

@@ -3,8 +3,6 @@
 Every binding is a step of the system's own scheduler, so each placement is possible even if a score is inexact.
 """
 
-from __future__ import annotations
-
 from collections.abc import Callable, Hashable, Iterator
 from itertools import islice
 

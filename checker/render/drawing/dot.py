@@ -3,8 +3,6 @@
 Every label is an HTML-like label made from escaped text, so names cannot contain Graphviz commands.
 """
 
-from __future__ import annotations
-
 import html
 import math
 from collections.abc import Iterable, Sequence

@@ -4,8 +4,6 @@ A picture asks for Helvetica or Arial, but the viewer chooses the font. So each 
 which is the usual substitute on Linux and a seventh wider, or in Arial if the letter is wider there.
 """
 
-from __future__ import annotations
-
 import math
 import re
 from collections.abc import Iterator

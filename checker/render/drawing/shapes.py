@@ -1,7 +1,5 @@
 """The shapes and colours of all pictures. Colours have six digits, because some versions of `dot` need them."""
 
-from __future__ import annotations
-
 from collections.abc import Sequence
 from typing import NamedTuple
 

@@ -1,7 +1,5 @@
 """A picture as SVG, which needs no Graphviz: as a file, and as data for the page for browsers."""
 
-from __future__ import annotations
-
 import math
 from collections.abc import Iterator, Mapping, Sequence
 from html import escape

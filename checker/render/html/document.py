@@ -1,7 +1,5 @@
 """The contents of a page: a headline, a table of answers, findings, and stories with their steps."""
 
-from __future__ import annotations
-
 from collections.abc import Iterable, Mapping, Sequence
 from typing import Any, Literal
 

@@ -1,7 +1,5 @@
 """Writes a document as one HTML file that loads nothing. Scripts in it show the data as text, never as markup."""
 
-from __future__ import annotations
-
 import json
 from base64 import b64encode
 from collections.abc import Iterator, Mapping

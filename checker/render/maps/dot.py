@@ -1,7 +1,5 @@
 """The map as a graph for Graphviz."""
 
-from __future__ import annotations
-
 from collections.abc import Mapping, Sequence
 from math import ceil, sqrt
 

@@ -1,7 +1,5 @@
 """The map as a Mermaid flowchart in Markdown."""
 
-from __future__ import annotations
-
 import re
 from collections.abc import Iterator, Sequence
 

@@ -1,7 +1,5 @@
 """A map of addresses and Services: their dependencies, and the effect of each event on them."""
 
-from __future__ import annotations
-
 from collections import Counter
 from collections.abc import Mapping
 from typing import Literal, get_args

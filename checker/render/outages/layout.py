@@ -1,7 +1,5 @@
 """Places the picture of an outage or a dead end: a column for each step, and a lane for each event and each pod."""
 
-from __future__ import annotations
-
 import math
 from collections.abc import Iterable, Mapping, Sequence
 from itertools import groupby, pairwise

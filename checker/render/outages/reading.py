@@ -1,7 +1,5 @@
 """Reads the outage in a trace file."""
 
-from __future__ import annotations
-
 from clusterproof.checker.render.itf_reading import Reader, TraceFileError
 from clusterproof.checker.results.outage import Moment, Outage, PodCell, PodStatus
 

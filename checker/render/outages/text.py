@@ -1,7 +1,5 @@
 """The headline and the steps of an outage, for the terminal."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 from textwrap import wrap
 

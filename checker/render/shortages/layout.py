@@ -1,7 +1,5 @@
 """Places the picture of a shortage: each node as a bar that its pods fill, below the pods that fit nowhere."""
 
-from __future__ import annotations
-
 from collections.abc import Iterable, Iterator, Sequence
 from itertools import cycle
 

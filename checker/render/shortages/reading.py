@@ -1,7 +1,5 @@
 """Reads the shortage in a trace file."""
 
-from __future__ import annotations
-
 from clusterproof.checker.render.itf_reading import Reader, TraceFileError
 from clusterproof.checker.results.shortage import Amounts, Demand, FilledNode, Shortage
 

@@ -1,7 +1,5 @@
 """The words for a shortage."""
 
-from __future__ import annotations
-
 from clusterproof.checker.results.shortage import PODS, FilledNode, Shortage
 from clusterproof.wording import capitalized, counted, listed, series
 

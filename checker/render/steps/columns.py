@@ -1,7 +1,5 @@
 """Chooses the fields that get a column: those that the property read, then those that change."""
 
-from __future__ import annotations
-
 from collections import Counter
 from collections.abc import Iterator, Sequence
 from functools import cached_property

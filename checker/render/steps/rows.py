@@ -1,7 +1,5 @@
 """The lanes and rows of a trace. A step that only moves its own process shares a row with that process's next step."""
 
-from __future__ import annotations
-
 from collections.abc import Sequence
 from itertools import pairwise
 

@@ -5,8 +5,6 @@ All three have the same syntax: `[OBJECT:]EVENT<=DURATION` or `[OBJECT:]RULE` fo
 `because REASON`.
 """
 
-from __future__ import annotations
-
 from collections.abc import Callable, Collection, Iterable, Iterator, Sequence
 from datetime import date
 from functools import partial

@@ -1,7 +1,5 @@
 """Answers for other programs: whether a property holds for an object, or a Service survives an event."""
 
-from __future__ import annotations
-
 from collections.abc import Iterable
 from math import inf
 from typing import Any, Literal

@@ -1,7 +1,5 @@
 """What the drill of a change adds to a check: its notes, and harm that needs no fault, unless the check has them."""
 
-from __future__ import annotations
-
 from collections.abc import Collection, Mapping, Sequence
 from typing import Any
 

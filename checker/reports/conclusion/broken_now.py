@@ -1,7 +1,5 @@
 """What a dump shows to be broken now, as answers that users can accept."""
 
-from __future__ import annotations
-
 from collections.abc import Sequence
 from datetime import date
 

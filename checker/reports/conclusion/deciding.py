@@ -1,7 +1,5 @@
 """The one place that decides whether a run passes, for commands, result files and tests."""
 
-from __future__ import annotations
-
 from collections.abc import Iterable
 from enum import Enum
 from typing import Literal

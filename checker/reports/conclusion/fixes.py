@@ -1,7 +1,5 @@
 """The fixes of a check: joined for all outputs, and as data for programs. docs/reference/json.md has the schema."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator, Sequence
 from typing import Any
 

@@ -1,7 +1,5 @@
 """Flux's controllers, which a report names as one, because the user has not written them."""
 
-from __future__ import annotations
-
 from clusterproof.checker.reports.conclusion.report_data import ReportData
 from clusterproof.checker.results.cell import NOT_ASKED
 

@@ -1,7 +1,5 @@
 """Why a result does not cover everything that the user asked for."""
 
-from __future__ import annotations
-
 from collections.abc import Collection, Iterable
 from typing import TYPE_CHECKING, Literal
 

@@ -1,7 +1,5 @@
 """One row for each source of a check, so that a wrong guess of what is deployed is seen at once."""
 
-from __future__ import annotations
-
 import os
 from collections import Counter
 from collections.abc import Iterator, Mapping, Sequence

@@ -1,7 +1,5 @@
 """Which source each object of a check comes from. What Flux or Argo CD deploy counts for the source that starts it."""
 
-from __future__ import annotations
-
 from collections.abc import Collection, Iterable, Sequence
 
 from attrs import Factory

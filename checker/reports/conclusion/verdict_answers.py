@@ -1,7 +1,5 @@
 """The verdicts of a check or a random search as answers, each with the place of its object in the manifests."""
 
-from __future__ import annotations
-
 import inspect
 from collections.abc import Collection, Iterator, Sequence
 from typing import Any

@@ -4,8 +4,6 @@ A search takes every object to be accepted, every image to start, and a change t
 needs no search may deny any of that. The JSON keeps the verdicts of the searches, beside the errors.
 """
 
-from __future__ import annotations
-
 from collections.abc import Collection, Iterable
 from typing import TYPE_CHECKING
 

@@ -1,7 +1,5 @@
 """Shows the changes that a check suggests as diffs of the user's manifests."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator, Sequence
 from typing import TYPE_CHECKING
 

@@ -1,7 +1,5 @@
 """The news of `check --from`."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator, Sequence
 
 from attrs import evolve

@@ -1,7 +1,5 @@
 """A short summary of a run, as text for a terminal and as Markdown for a comment on a pull request."""
 
-from __future__ import annotations
-
 from collections.abc import Sequence
 from textwrap import shorten
 

@@ -1,7 +1,5 @@
 """Findings: refuted properties with the same cause are shown together, with all their objects."""
 
-from __future__ import annotations
-
 from collections.abc import Iterable, Iterator, Sequence
 from textwrap import shorten, wrap
 

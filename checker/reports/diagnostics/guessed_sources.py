@@ -1,7 +1,5 @@
 """Says in an error that it rests on the guess of what a repository deploys, or of the values of a chart."""
 
-from __future__ import annotations
-
 from collections.abc import Collection, Iterator
 from typing import TYPE_CHECKING
 

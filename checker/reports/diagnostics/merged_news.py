@@ -1,7 +1,5 @@
 """The one comment on a change, from the news of several commands. Each flaw appears once."""
 
-from __future__ import annotations
-
 import re
 from collections import Counter
 from collections.abc import Hashable, Iterable, Iterator, Sequence

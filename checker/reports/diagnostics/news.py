@@ -5,8 +5,6 @@ findings, new images, caveats and `simulated` cells are not. Neither is a file u
 both edits and excludes it.
 """
 
-from __future__ import annotations
-
 import json
 from collections.abc import Sequence
 from pathlib import Path

@@ -1,7 +1,5 @@
 """The diagnostics for what a check of a cluster has refuted: one for each flaw, however many cells it breaks."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator, Mapping, Sequence
 from textwrap import dedent
 

@@ -1,7 +1,5 @@
 """The diagnostics for sources that do not render, which checks and drills share."""
 
-from __future__ import annotations
-
 from collections.abc import Iterable, Iterator
 from typing import TYPE_CHECKING
 

@@ -1,7 +1,5 @@
 """The run of a trace in a cluster, with each moment as kubectl sees it, and as a page for browsers shows it."""
 
-from __future__ import annotations
-
 from functools import cached_property
 from typing import Any
 

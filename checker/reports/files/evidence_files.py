@@ -1,7 +1,5 @@
 """The files that explain a refuted claim: the trace for `replay`, a diagram, and pictures."""
 
-from __future__ import annotations
-
 import os
 from collections.abc import Collection, Iterable, Iterator, Mapping, Sequence
 from pathlib import Path

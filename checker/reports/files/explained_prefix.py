@@ -1,7 +1,5 @@
 """The files that show how far a log is explained: a trace, and a page with its steps."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 from pathlib import Path
 

@@ -1,7 +1,5 @@
 """Output for GitHub Actions: annotations on the lines of the manifests, and a summary of the step."""
 
-from __future__ import annotations
-
 import os
 import re
 import sys

@@ -1,7 +1,5 @@
 """One page for several environments."""
 
-from __future__ import annotations
-
 from collections.abc import Mapping
 
 from attrs import evolve

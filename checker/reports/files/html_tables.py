@@ -1,7 +1,5 @@
 """The table on the page of a check: a row for each workload, or else a row for each property."""
 
-from __future__ import annotations
-
 from collections.abc import Mapping
 
 from clusterproof.checker.render.html.document import Cell, Grade, Story, Table

@@ -1,7 +1,5 @@
 """The answers as test cases in JUnit's XML, with the elements and attributes that Jenkins' schema knows."""
 
-from __future__ import annotations
-
 from xml.etree.ElementTree import Element, SubElement, indent, tostring
 
 from attrs import evolve

@@ -1,7 +1,5 @@
 """Turns a trace into a story for browsers: pictures of a cluster, or the fields of any other system."""
 
-from __future__ import annotations
-
 import sys
 from collections.abc import Mapping, Sequence
 from contextlib import suppress

@@ -1,7 +1,5 @@
 """The answer about capacity: a sentence for each event, and a table with a row for each node."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator, Sequence
 
 from clusterproof.checker.render.escape import printable

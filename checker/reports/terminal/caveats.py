@@ -1,7 +1,5 @@
 """The caveats of a table, each with the workloads and the events whose cells it explains."""
 
-from __future__ import annotations
-
 from collections.abc import Callable, Collection, Sequence
 from typing import NamedTuple
 

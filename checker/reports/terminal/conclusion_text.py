@@ -1,7 +1,5 @@
 """The conclusion of a check in words. The screen and the page show these words, so they cannot disagree."""
 
-from __future__ import annotations
-
 from collections.abc import Iterable, Iterator, Sequence
 
 from clusterproof.checker.render.short_names import ShortNames

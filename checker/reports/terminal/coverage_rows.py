@@ -1,7 +1,5 @@
 """The coverage of a random search, as rows of the report."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator, Mapping
 
 from clusterproof.checker.results.coverage import Coverage

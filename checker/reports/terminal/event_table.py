@@ -1,7 +1,5 @@
 """The table of `check --event`, and what its words mean."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator, Sequence
 from typing import NamedTuple
 

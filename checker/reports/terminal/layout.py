@@ -1,7 +1,5 @@
 """The width of a stream, and whether it shows colours."""
 
-from __future__ import annotations
-
 import os
 import shutil
 from collections.abc import Iterable, Iterator

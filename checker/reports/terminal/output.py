@@ -1,7 +1,5 @@
 """Standard output that survives a full disk or a closed stream, so that the verdict is always printed."""
 
-from __future__ import annotations
-
 import os
 import sys
 from collections.abc import Callable, Iterator

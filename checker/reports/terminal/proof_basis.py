@@ -1,7 +1,5 @@
 """The lines that qualify the proofs of a check: its reductions, its audit, and notes on properties."""
 
-from __future__ import annotations
-
 from collections.abc import Collection, Iterable, Iterator
 
 import attrs

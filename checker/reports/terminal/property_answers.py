@@ -1,7 +1,5 @@
 """One answer for each property, whatever the number of its objects."""
 
-from __future__ import annotations
-
 from collections.abc import Sequence
 from typing import NamedTuple
 

@@ -1,7 +1,5 @@
 """What the row `searched` says about the scenarios of a cluster as it is written."""
 
-from __future__ import annotations
-
 import itertools
 from collections.abc import Collection, Container, Iterator
 

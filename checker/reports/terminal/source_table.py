@@ -1,7 +1,5 @@
 """The rows of the sources as lines for a terminal."""
 
-from __future__ import annotations
-
 from collections.abc import Iterable, Iterator
 
 from clusterproof.checker.render.escape import printable

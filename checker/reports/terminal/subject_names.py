@@ -1,7 +1,5 @@
 """Collects the objects of a cluster, so that the sentences of its report can call them by short names."""
 
-from __future__ import annotations
-
 import re
 from collections.abc import Iterable, Iterator
 

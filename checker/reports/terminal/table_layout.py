@@ -1,7 +1,5 @@
 """Fits the table of events into a terminal."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator, Sequence
 
 from clusterproof.checker.render.escape import printable

@@ -4,8 +4,6 @@ The runner obeys a line that begins with `::`, and `##[` anywhere in a line, on 
 Source: https://github.com/actions/runner, src/Runner.Common/ActionCommand.cs
 """
 
-from __future__ import annotations
-
 import os
 import re
 import sys

@@ -5,8 +5,6 @@ from parsed objects, because the file may be a template, JSON or standard input.
 only if the template has each line that it keeps or removes.
 """
 
-from __future__ import annotations
-
 import re
 from collections.abc import Collection, Iterator, Mapping, Sequence
 from pathlib import Path

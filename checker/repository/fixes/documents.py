@@ -1,7 +1,5 @@
 """The objects of a cluster as they are written, so that a fix can be tried by reading them again with its patches."""
 
-from __future__ import annotations
-
 from collections import ChainMap
 from collections.abc import Iterable, Mapping
 

@@ -6,8 +6,6 @@ These are `list`, `git`, `matrix` and `clusters`, which gives one cluster. The f
 Source: https://argo-cd.readthedocs.io/en/stable/operator-manual/applicationset/Generators/
 """
 
-from __future__ import annotations
-
 import json
 import re
 from collections.abc import Callable, Iterator, Mapping, Sequence

@@ -4,8 +4,6 @@ Sources: https://argo-cd.readthedocs.io/en/stable/operator-manual/declarative-se
 https://fluxcd.io/flux/components/kustomize/kustomizations/#kubeconfig-remote-clusters
 """
 
-from __future__ import annotations
-
 import re
 from collections.abc import Iterable, Mapping
 

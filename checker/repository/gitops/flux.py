@@ -4,8 +4,6 @@ Sources: https://fluxcd.io/flux/components/kustomize/kustomizations/ and
 https://fluxcd.io/flux/components/helm/helmreleases/
 """
 
-from __future__ import annotations
-
 import hashlib
 from collections.abc import Callable, Iterable, Iterator
 from functools import reduce

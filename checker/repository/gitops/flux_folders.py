@@ -3,8 +3,6 @@
 Sources: https://fluxcd.io/flux/components/source/gitrepositories/#excluding-files and fluxcd/pkg, sourceignore
 """
 
-from __future__ import annotations
-
 import os
 from collections.abc import Iterator
 from functools import cached_property

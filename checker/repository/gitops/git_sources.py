@@ -1,7 +1,5 @@
 """Resolves the git URL and path in a Flux or Argo CD object to a folder."""
 
-from __future__ import annotations
-
 import re
 from contextlib import suppress
 from functools import partial

@@ -5,8 +5,6 @@ Both edit the folder's own kustomization. So their prefix replaces its prefix, a
 Sources: fluxcd/pkg, kustomize/kustomize_generator.go; argoproj/argo-cd, util/kustomize/kustomize.go
 """
 
-from __future__ import annotations
-
 from collections.abc import Callable, Iterable, Mapping
 from pathlib import Path
 from typing import Any

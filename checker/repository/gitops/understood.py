@@ -5,8 +5,6 @@ A field is listed if a renderer applies it, or if it cannot change the deployed 
 Sources: the API types of fluxcd/kustomize-controller, helm-controller and source-controller, and of argoproj/argo-cd
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterator, Mapping
 
 from clusterproof.checker.repository.units import Unit

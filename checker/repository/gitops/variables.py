@@ -4,8 +4,6 @@ Sources: https://fluxcd.io/flux/components/kustomize/kustomizations/#post-build-
 envsubst in fluxcd/pkg
 """
 
-from __future__ import annotations
-
 import re
 from collections.abc import Callable, Collection, Mapping
 from contextlib import suppress

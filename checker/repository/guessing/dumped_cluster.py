@@ -1,7 +1,5 @@
 """Recognises a folder that holds the dump of one cluster. Its subfolders are namespaces, whatever their names are."""
 
-from __future__ import annotations
-
 import os
 import re
 from collections.abc import Iterator, Mapping, Sequence

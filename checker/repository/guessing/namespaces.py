@@ -1,7 +1,5 @@
 """Chooses the namespaces of units that name none. One is made up only for a unit that collides with another unit."""
 
-from __future__ import annotations
-
 import os
 import re
 from collections.abc import Collection, Iterable, Iterator, Mapping, Sequence

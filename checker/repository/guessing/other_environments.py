@@ -4,8 +4,6 @@ Nothing is rendered for this, because there may be many clusters. So a path that
 gives is not found, and its folder counts as one that nothing deploys.
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterable, Iterator
 from contextlib import closing, suppress
 from pathlib import Path

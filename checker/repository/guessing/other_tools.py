@@ -1,7 +1,5 @@
 """Recognises the files of deployment tools that clusterproof does not run, so that the report can name them."""
 
-from __future__ import annotations
-
 import re
 from pathlib import Path
 

@@ -1,7 +1,5 @@
 """Turns a guess into the entries of a clusterproof.yaml. What the guess skips becomes an entry that is switched off."""
 
-from __future__ import annotations
-
 import os
 import shlex
 from collections import Counter

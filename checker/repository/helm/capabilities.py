@@ -3,8 +3,6 @@
 Source: https://helm.sh/docs/chart_template_guide/builtin_objects/
 """
 
-from __future__ import annotations
-
 import re
 from collections.abc import Collection, Iterable, Iterator, Mapping, Sequence
 from contextlib import suppress

@@ -4,8 +4,6 @@ An entry of the cache is charts/ADDRESS/CONTENT.tgz, where both names are SHA-25
 choose a path there, nor put a chart under another one's address, and a damaged file is recognised.
 """
 
-from __future__ import annotations
-
 import gzip
 import hashlib
 import io

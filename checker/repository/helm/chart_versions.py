@@ -3,8 +3,6 @@
 Source: https://github.com/Masterminds/semver#checking-version-constraints
 """
 
-from __future__ import annotations
-
 import re
 
 from clusterproof.data_classes import frozen

@@ -3,8 +3,6 @@
 Source: https://helm.sh/docs/topics/charts/
 """
 
-from __future__ import annotations
-
 import json
 import re
 import shutil

@@ -3,8 +3,6 @@
 A template is not valid YAML, so its keys are recognised by their indentation. Named templates are not followed.
 """
 
-from __future__ import annotations
-
 import re
 from collections.abc import Iterator, Mapping, Sequence
 from contextlib import suppress

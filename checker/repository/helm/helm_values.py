@@ -3,8 +3,6 @@
 Source: https://helm.sh/docs/intro/using_helm/#the-format-and-limitations-of---set and Helm's pkg/strvals
 """
 
-from __future__ import annotations
-
 import re
 from collections.abc import Sequence
 from typing import Any, cast

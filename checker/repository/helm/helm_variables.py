@@ -4,8 +4,6 @@ A wrong key is harmful advice, so a name counts only if it stands for the same k
 Source: https://pkg.go.dev/text/template (Actions, Variables)
 """
 
-from __future__ import annotations
-
 import re
 from collections.abc import Sequence
 from itertools import pairwise

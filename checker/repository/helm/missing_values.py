@@ -4,8 +4,6 @@ Helm names them only for a schema and for a nil pointer. For `required` and `fai
 which leads to the action in the templates. A name counts only if the release has no value for it.
 """
 
-from __future__ import annotations
-
 import re
 from collections.abc import Iterator
 from pathlib import Path

@@ -6,8 +6,6 @@ A placeholder such as 0.0.0 fits any version. If no chart fits, the release stay
 local chart too, because its defaults are not what is deployed.
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 from contextlib import suppress
 from functools import partial

@@ -1,7 +1,5 @@
 """Downloads charts with the user's helm: each index at most once in a run, and each version of a chart only once."""
 
-from __future__ import annotations
-
 import json
 import re
 from functools import partial

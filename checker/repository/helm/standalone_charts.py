@@ -1,7 +1,5 @@
 """Renders a chart that no HelmRelease or Application names, with the values that a source gives it."""
 
-from __future__ import annotations
-
 import re
 from pathlib import Path
 

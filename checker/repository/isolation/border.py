@@ -1,7 +1,5 @@
 """The one check for the paths that a repository names, including the targets of its links."""
 
-from __future__ import annotations
-
 import os
 import re
 import subprocess

@@ -1,7 +1,5 @@
 """The manifests that a trace contains, with masks. Traces are shared, and uploaded in CI."""
 
-from __future__ import annotations
-
 import json
 from collections.abc import Iterable, Mapping
 from functools import lru_cache

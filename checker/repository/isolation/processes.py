@@ -1,7 +1,5 @@
 """Runs a program within limits of time, output and memory, and leaves none of its processes behind."""
 
-from __future__ import annotations
-
 import os
 import re
 import signal

@@ -1,7 +1,5 @@
 """Runs helm, kustomize and git: in a sandbox to render, and with the user's credentials to download."""
 
-from __future__ import annotations
-
 import os
 import sys
 import tempfile

@@ -6,8 +6,6 @@ and starts the program. This needs no helper process, and works in containers, w
 Sources: https://docs.kernel.org/userspace-api/landlock.html and seccomp(2)
 """
 
-from __future__ import annotations
-
 import ctypes
 import errno
 import os

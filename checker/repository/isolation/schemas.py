@@ -5,8 +5,6 @@ So the values of a chart with such a schema are not validated. Switching that of
 Source: https://helm.sh/docs/topics/charts/#schema-files
 """
 
-from __future__ import annotations
-
 import gzip
 import json
 import re

@@ -1,7 +1,5 @@
 """Confirms the counterexamples of groups on the whole cluster: deploys it with the same placement, and repeats them."""
 
-from __future__ import annotations
-
 import re
 from collections.abc import Mapping, Sequence
 from contextlib import nullcontext, suppress

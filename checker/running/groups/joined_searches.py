@@ -1,7 +1,5 @@
 """Combines the simulations of single events in the groups of a cluster."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator, Sequence
 from typing import Any
 

@@ -1,7 +1,5 @@
 """Runs the list of searches of a check, here, in other processes, or on Ray."""
 
-from __future__ import annotations
-
 from collections.abc import Callable, Mapping, Sequence
 from functools import partial
 from typing import Protocol, Self

@@ -3,8 +3,6 @@
 If that gives a counterexample with a further fix, both are tried together. No verdict depends on a trial.
 """
 
-from __future__ import annotations
-
 from collections.abc import Callable, Iterable, Mapping, Sequence
 from typing import Protocol
 

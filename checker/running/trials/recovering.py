@@ -1,7 +1,5 @@
 """A trial under an event also asks for recovery, because a rollout or a drain that hangs causes no outage."""
 
-from __future__ import annotations
-
 from collections.abc import Callable, Sequence
 
 import attrs

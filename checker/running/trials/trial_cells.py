@@ -1,7 +1,5 @@
 """Narrows the verdicts of a trial to some cells, because a property may fail in several events for several reasons."""
 
-from __future__ import annotations
-
 from collections.abc import Collection
 
 import attrs

@@ -1,7 +1,5 @@
 """Several searches of one system, with one answer for each property: no counterexample is lost between them."""
 
-from __future__ import annotations
-
 from collections.abc import Iterable
 
 import attrs

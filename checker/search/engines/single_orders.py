@@ -4,8 +4,6 @@ It trades completeness for depth: it gets further than a search of all orders, a
 run of the system, so its counterexamples are real.
 """
 
-from __future__ import annotations
-
 import math
 import random
 from collections.abc import Iterator, Sequence

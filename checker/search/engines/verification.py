@@ -4,8 +4,6 @@ The reference engine searches them without a cache, and calls every function twi
 all states are compared, complete breadth-first levels are, so that both engines stop at the same place.
 """
 
-from __future__ import annotations
-
 import math
 from collections.abc import Iterable, Iterator, Sequence
 from functools import partial

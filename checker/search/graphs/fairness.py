@@ -3,8 +3,6 @@
 A run may ignore a label without fairness forever. Source: L. Lamport, "Specifying Systems", chapter 8 (WF and SF).
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterable, Mapping
 
 from clusterproof.checker.search.graphs.graph import Graph

@@ -7,8 +7,6 @@
 ([(7, 1)], 2, 1)
 """
 
-from __future__ import annotations
-
 from array import array
 from collections.abc import Iterable, Iterator, Sequence
 

@@ -1,7 +1,5 @@
 """Finds the loop of a lasso: a short fair cycle inside a fair component."""
 
-from __future__ import annotations
-
 from collections.abc import Callable, Iterator
 from functools import partial
 from typing import Protocol

@@ -10,8 +10,6 @@ because all steps of an expanded state are known. Finding nothing is a proof onl
 not be reduced by symmetry, because then one label stands for different actions.
 """
 
-from __future__ import annotations
-
 from collections import Counter
 from collections.abc import Iterator, Mapping, Sequence
 from heapq import nsmallest

@@ -3,8 +3,6 @@
 A loop *stalls* a timer that runs and that it never sets, if one of its steps could have waited for the clock.
 """
 
-from __future__ import annotations
-
 from collections.abc import Callable, Iterable, Iterator, Sequence
 from functools import partial
 from itertools import pairwise

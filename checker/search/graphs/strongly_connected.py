@@ -1,7 +1,5 @@
 """Strongly connected components, and those in which a fair run can stay forever."""
 
-from __future__ import annotations
-
 from collections.abc import Iterable
 from weakref import WeakKeyDictionary
 

@@ -4,8 +4,6 @@ A *function* is anything that the loop evaluates, by number: first the instances
 properties and constraints. Sets of functions are arrays with one bit for each.
 """
 
-from __future__ import annotations
-
 from typing import NamedTuple
 
 import numpy as np

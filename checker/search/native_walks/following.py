@@ -3,8 +3,6 @@
 An action takes a random option at each choice. Only if that gives no step, it runs again with the next option.
 """
 
-from __future__ import annotations
-
 import numpy as np
 from numpy.typing import NDArray
 

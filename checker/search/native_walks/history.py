@@ -1,7 +1,5 @@
 """The visited states of the compiled walk, and the choice of one in which a walk restarts."""
 
-from __future__ import annotations
-
 import numpy as np
 from numpy.typing import NDArray
 

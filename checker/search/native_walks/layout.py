@@ -1,7 +1,5 @@
 """Makes the arrays of the compiled walk for a system, and enlarges them."""
 
-from __future__ import annotations
-
 from collections.abc import Iterable, Sequence
 
 import numpy as np

@@ -1,7 +1,5 @@
 """Fills the holes of the step cache for the compiled walk, one at a time."""
 
-from __future__ import annotations
-
 from array import array
 from codecs import utf_32_le_decode
 from collections.abc import Callable

@@ -1,7 +1,5 @@
 """The compiled walk, as a machine with phases. A phase that returns a request begins again at the next call."""
 
-from __future__ import annotations
-
 from clusterproof.checker.search.engines.learned.loops.kernel_pieces import PieceTrees
 from clusterproof.checker.search.engines.learned.machine_code.machine_code import compiled, subroutine
 from clusterproof.checker.search.native_walks.arrays import (

@@ -1,7 +1,5 @@
 """Turns the logs of the compiled walk into paths, and repeats their steps with the functions themselves."""
 
-from __future__ import annotations
-
 from collections.abc import Iterable, Iterator
 
 from clusterproof.checker.search.native_walks.arrays import END, INSTANCE, PARENT, Log

@@ -4,8 +4,6 @@ Each instance gets a rank from the seed, the number of the step, and its own num
 rank acts. So the choice does not depend on which instances are known to be disabled, and a repetition gives the same.
 """
 
-from __future__ import annotations
-
 import numpy as np
 
 from clusterproof.checker.search.engines.learned.loops.kernel_pieces import PieceTrees

@@ -4,8 +4,6 @@ A table is one array of int64, whose length is a power of two. Each entry is a r
 order in which they were added, so nothing depends on the values of hashes. Row 0 holds their number.
 """
 
-from __future__ import annotations
-
 import numpy as np
 from numpy.typing import NDArray
 

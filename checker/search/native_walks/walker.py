@@ -1,7 +1,5 @@
 """Starts the compiled walks, and answers their requests."""
 
-from __future__ import annotations
-
 import random
 from collections.abc import Callable
 from functools import partial

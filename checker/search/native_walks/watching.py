@@ -1,7 +1,5 @@
 """Tracks which functions need a lookup: a function keeps its result until a register changes that it has read."""
 
-from __future__ import annotations
-
 import numpy as np
 from numpy.typing import NDArray
 

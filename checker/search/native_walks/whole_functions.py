@@ -1,7 +1,5 @@
 """The pieces for whole functions: for clusters, for the clock, and for all that single statements leave open."""
 
-from __future__ import annotations
-
 from collections.abc import Sequence
 
 from attrs import field

@@ -1,7 +1,5 @@
 """Tells what a step does to a cluster from what it only notes for later steps."""
 
-from __future__ import annotations
-
 from clusterproof.checker.results.trace import Change
 from clusterproof.checker.search.replay.differences import Differences
 from clusterproof.processes.states import processes_in

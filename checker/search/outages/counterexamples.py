@@ -1,7 +1,5 @@
 """The outage in a counterexample to the availability of a Service or an address."""
 
-from __future__ import annotations
-
 from clusterproof.checker.results.outage import Outage
 from clusterproof.checker.search.outages.causes import outage_of
 from clusterproof.checker.search.outages.own_code import OwnCode

@@ -1,7 +1,5 @@
 """The events of a run, each of which gets a lane, and the lane in which a later step stands."""
 
-from __future__ import annotations
-
 from collections import Counter
 from collections.abc import Iterable, Sequence
 

@@ -1,7 +1,5 @@
 """The evictions of the user's own steps: which pods a step has evicted, and which budget refuses one for ever."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator, Mapping, Sequence
 from itertools import islice
 

@@ -1,7 +1,5 @@
 """The pods that belong in the picture of a dead end: those of its subject, and all that hold these up."""
 
-from __future__ import annotations
-
 from collections.abc import Collection, Iterator, Sequence
 
 from clusterproof.models.kubernetes.components import admission, quotas, webhooks

@@ -1,7 +1,5 @@
 """Finds the change to a Node that keeps a run from recovering, by undoing it in the states in which the run stays."""
 
-from __future__ import annotations
-
 from collections.abc import Collection
 
 from clusterproof.checker.search.shared.answers import Counterexample

@@ -1,7 +1,5 @@
 """Finds the outages that say nothing about a workload but its size: one fault against one pod, or two against two."""
 
-from __future__ import annotations
-
 from collections.abc import Sequence
 
 import attrs

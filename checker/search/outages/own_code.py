@@ -1,7 +1,5 @@
 """What the lanes of pods show of the user's own code: its steps, and the sentences of blame."""
 
-from __future__ import annotations
-
 from collections.abc import Mapping, Sequence
 
 from clusterproof.checker.results.trace import TraceStep

@@ -1,7 +1,5 @@
 """The shortage at the end of a counterexample in which pods wait for resources."""
 
-from __future__ import annotations
-
 from collections.abc import Collection, Iterable, Mapping, Sequence
 
 from clusterproof.checker.results.shortage import PODS, Amounts, Demand, FilledNode, Shortage

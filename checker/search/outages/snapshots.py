@@ -1,7 +1,5 @@
 """Follows the pods behind a Service through a run, and on until the Service answers again."""
 
-from __future__ import annotations
-
 from collections import Counter
 from collections.abc import Callable, Iterator, Mapping, Sequence
 from contextlib import suppress

@@ -1,7 +1,5 @@
 """What each pod waits for at the end of a run that never recovers, and why old pods stay."""
 
-from __future__ import annotations
-
 import re
 from collections.abc import Collection, Iterable, Iterator, Sequence
 

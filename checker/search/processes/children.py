@@ -1,7 +1,5 @@
 """The names and the set-up that all modules with child processes share."""
 
-from __future__ import annotations
-
 import os
 import signal
 import sys

@@ -1,7 +1,5 @@
 """Runs independent tasks, in several processes if possible."""
 
-from __future__ import annotations
-
 import os
 import sys
 import threading

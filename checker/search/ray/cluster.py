@@ -1,7 +1,5 @@
 """A check's connection to a Ray cluster, which takes searches and returns the results of those that succeed."""
 
-from __future__ import annotations
-
 import itertools
 import multiprocessing
 import os

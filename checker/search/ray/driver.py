@@ -4,8 +4,6 @@ Ray ends a driver that loses its cluster, replaces its signal handlers, and star
 none of this reaches the check.
 """
 
-from __future__ import annotations
-
 import os
 import queue
 import threading

@@ -1,7 +1,5 @@
 """The messages between a check and the process that talks to Ray."""
 
-from __future__ import annotations
-
 import enum
 from collections.abc import Mapping
 

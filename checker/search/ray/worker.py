@@ -1,7 +1,5 @@
 """The code that runs on the nodes of a Ray cluster."""
 
-from __future__ import annotations
-
 import _thread
 import gc
 import hashlib

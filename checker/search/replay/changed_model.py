@@ -1,7 +1,5 @@
 """The trace of a system in which a test has changed built-in actions."""
 
-from __future__ import annotations
-
 import attrs
 
 from clusterproof.checker.results.outage import Outage

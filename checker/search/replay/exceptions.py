@@ -1,7 +1,5 @@
 """Makes a trace of the run after which a function of the specification raises an exception, such as a failed assert."""
 
-from __future__ import annotations
-
 import re
 from collections.abc import Iterable, Iterator, Sequence
 from contextlib import suppress

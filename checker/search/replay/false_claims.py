@@ -1,7 +1,5 @@
 """In which states of a counterexample its claim is false, and what the property reads there."""
 
-from __future__ import annotations
-
 from contextlib import suppress
 
 from clusterproof.checker.search.replay.violation import judged_at_the_end

@@ -1,7 +1,5 @@
 """Tracks each message of a network through an execution, from the sending step to its receipt or loss."""
 
-from __future__ import annotations
-
 from collections import Counter
 from collections.abc import Sequence
 from typing import Any

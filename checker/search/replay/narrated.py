@@ -1,7 +1,5 @@
 """Collects the lines and arrows that the steps of an execution give to `narrate`."""
 
-from __future__ import annotations
-
 from collections.abc import Sequence
 
 import attrs

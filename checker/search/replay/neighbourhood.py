@@ -1,7 +1,5 @@
 """The states around a counterexample, or around the start of a system that has none."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator, Sequence
 from contextlib import suppress
 from itertools import islice

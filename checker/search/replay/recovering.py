@@ -1,7 +1,5 @@
 """Decides whether some fair run from a state satisfies a liveness property: see docs/adr/traces.md."""
 
-from __future__ import annotations
-
 from collections.abc import Collection, Iterator, Sequence
 from typing import NamedTuple
 

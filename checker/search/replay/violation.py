@@ -1,7 +1,5 @@
 """Checks that a replayed execution still violates its property."""
 
-from __future__ import annotations
-
 from clusterproof.checker.search.replay.replay import ReplayError, steps_called
 from clusterproof.checker.search.shared.answers import Counterexample, fairness_of
 from clusterproof.checker.search.shared.breadth_first import Path

@@ -1,7 +1,5 @@
 """Finds the step of a liveness counterexample after which no run without further faults or commands recovers."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 from contextlib import contextmanager
 from contextvars import ContextVar

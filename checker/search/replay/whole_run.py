@@ -1,7 +1,5 @@
 """The steps of a trace with all states between them, also those that the trace does not show."""
 
-from __future__ import annotations
-
 from collections.abc import Mapping, Sequence
 from typing import Any
 

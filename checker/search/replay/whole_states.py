@@ -1,7 +1,5 @@
 """The states of a system without a narration of its own, as its traces show them: every field, and serials by name."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator, Mapping, Sequence
 from itertools import count
 from typing import Any

@@ -1,7 +1,5 @@
 """The answers of an engine, and the rules that derive them from a search."""
 
-from __future__ import annotations
-
 from collections.abc import Callable, Collection, Iterable, Sequence
 from functools import partial
 from typing import Any

@@ -1,7 +1,5 @@
 """Divides a list of searches into batches. The searches of a group share their work if one process runs them."""
 
-from __future__ import annotations
-
 import math
 from collections.abc import Callable, Iterable, Sequence
 from typing import Protocol

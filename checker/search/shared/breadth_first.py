@@ -4,8 +4,6 @@ The search knows nothing about properties. An observer sees each new level of st
 them. The observer also says when more states would change nothing.
 """
 
-from __future__ import annotations
-
 from array import array
 from bisect import bisect_right
 from collections.abc import Callable

@@ -4,8 +4,6 @@
 resumes repeats the work in the same order, but reads the result of each finished search.
 """
 
-from __future__ import annotations
-
 import hashlib
 import json
 import platform

@@ -1,7 +1,5 @@
 """Judges how one run ends: whether it breaks a liveness property, is fair, or may be a deadlock."""
 
-from __future__ import annotations
-
 from collections import Counter
 from collections.abc import Mapping
 from itertools import pairwise

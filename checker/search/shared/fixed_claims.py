@@ -4,8 +4,6 @@ A `reachable` property is proved as soon as each of its claims was true in some 
 claims, the search has to visit all states to know them.
 """
 
-from __future__ import annotations
-
 import ast
 from collections.abc import Mapping
 from functools import lru_cache

@@ -1,7 +1,5 @@
 """Finds a field that may grow without bound, to explain why a search hit a limit."""
 
-from __future__ import annotations
-
 from collections.abc import Sequence
 from typing import Any
 

@@ -1,7 +1,5 @@
 """Maps each state once for all properties of a refinement, and judges them once for each abstract state or step."""
 
-from __future__ import annotations
-
 from typing import Any
 
 from attrs import field

@@ -1,7 +1,5 @@
 """The resources of one of several independent searches, and the interface to remote machines that run them."""
 
-from __future__ import annotations
-
 from collections.abc import Callable, Generator, Iterator
 from typing import Protocol
 

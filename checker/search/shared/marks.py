@@ -1,7 +1,5 @@
 """The marks that functions name in `cover("...")`."""
 
-from __future__ import annotations
-
 import ast
 import re
 from collections.abc import Callable, Iterable

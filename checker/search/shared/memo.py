@@ -6,8 +6,6 @@ a group. The group caches its enabled members for each combination of values in 
 compares the results with those of the functions themselves.
 """
 
-from __future__ import annotations
-
 from collections.abc import Callable, Collection, Iterable, Sequence
 from itertools import chain
 from operator import itemgetter

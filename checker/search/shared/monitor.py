@@ -1,7 +1,5 @@
 """Evaluates properties during a search, and records the nearest violation of each claim."""
 
-from __future__ import annotations
-
 from collections.abc import Callable, Iterable, Sequence
 from typing import Any
 

@@ -1,7 +1,5 @@
 """Collections of states, and their projections to some slots."""
 
-from __future__ import annotations
-
 from collections.abc import Callable, Collection, Iterable, Iterator, Sequence
 from itertools import chain
 from operator import itemgetter

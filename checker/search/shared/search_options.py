@@ -1,7 +1,5 @@
 """The options that every search obeys, and the progress that it reports."""
 
-from __future__ import annotations
-
 import math
 from collections.abc import Callable
 from typing import Any, Self

@@ -3,8 +3,6 @@
 The answers depend only on the rows, and not on what a search has seen. So the engines, the walks and a replay agree.
 """
 
-from __future__ import annotations
-
 from collections.abc import Callable
 from functools import cached_property, lru_cache
 

@@ -1,7 +1,5 @@
 """Stops a search early: at a limit on time or memory, or after an interruption."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 from contextlib import contextmanager
 

@@ -5,8 +5,6 @@ Such a loop refutes nothing. But it may lie beside a real counterexample, in whi
 walks meet timeless loops because they serve the clock last.
 """
 
-from __future__ import annotations
-
 from collections.abc import Hashable, Iterator, Sequence
 from itertools import islice
 from typing import Any

@@ -1,7 +1,5 @@
 """Answers `choose` in a simulation: with a drawn option, and with the others if that one leads to no step."""
 
-from __future__ import annotations
-
 from collections.abc import Callable, Iterable, Sequence
 from typing import Any, cast
 

@@ -1,7 +1,5 @@
 """Stores plain values, serial numbers and timers in cells, and loads them again."""
 
-from __future__ import annotations
-
 import enum
 import typing
 from typing import Any

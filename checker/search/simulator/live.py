@@ -1,7 +1,5 @@
 """The mutable state as functions see it: records, Maps, Tables and sets whose fields and entries are cells."""
 
-from __future__ import annotations
-
 import typing
 from collections.abc import Callable, Collection, Iterable, Iterator, Mapping
 from functools import cache, lru_cache, partial

@@ -1,7 +1,5 @@
 """The cells of a mutable state, with their readers, the writes of the running function, and the timers."""
 
-from __future__ import annotations
-
 import heapq
 from bisect import bisect_left
 from collections import defaultdict

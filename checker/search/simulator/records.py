@@ -1,7 +1,5 @@
 """What a simulator hands to its callers: steps, changes, marks, and the errors at its limits."""
 
-from __future__ import annotations
-
 from collections.abc import Sequence
 from typing import Any, NamedTuple, NoReturn
 

@@ -1,7 +1,5 @@
 """Takes the steps of a simulation again on the rows of a check, which makes them a trace."""
 
-from __future__ import annotations
-
 from collections.abc import Collection, Iterable
 from typing import Any
 

@@ -4,8 +4,6 @@ The kubelet has an instance for each node and pod, and nearly all of them end at
 this argument for `n` shows that: it equals nothing, and notes what it was compared with. Only those instances are made.
 """
 
-from __future__ import annotations
-
 from typing import Any, NoReturn
 
 

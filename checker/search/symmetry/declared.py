@@ -4,8 +4,6 @@ A random permutation of the ids is applied to some reachable states. The steps f
 renamed steps. Pools hand out ids in the renamed order, because it does not matter which of several equal ids is taken.
 """
 
-from __future__ import annotations
-
 import math
 import random
 from collections.abc import Iterable, Sequence

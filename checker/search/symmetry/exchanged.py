@@ -4,8 +4,6 @@ Omitting them is sound only if no function distinguishes these ids. Tests show t
 models. Nothing is known about a user's function, so a system that has one gets all initial states.
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterable, Iterator, Mapping, Sequence
 from typing import Any
 

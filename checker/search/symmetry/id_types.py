@@ -1,7 +1,5 @@
 """Finds the ids inside a value by their types. The number in `round: int` is no id, even if an id is equal to it."""
 
-from __future__ import annotations
-
 import types
 import typing
 from collections.abc import Iterator

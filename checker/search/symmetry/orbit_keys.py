@@ -1,7 +1,5 @@
 """Keys that identify the orbits of slots and instances under renamings of interchangeable ids."""
 
-from __future__ import annotations
-
 from collections.abc import Mapping
 from typing import Any
 

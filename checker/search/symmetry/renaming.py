@@ -3,8 +3,6 @@
 Types decide what is an id: a string in a slot declared as `str` is never one.
 """
 
-from __future__ import annotations
-
 import typing
 from collections.abc import Collection, Iterable, Iterator, Mapping, Sequence
 from contextlib import contextmanager

@@ -1,7 +1,5 @@
 """Tries a changed list of steps for a counterexample, to see whether it still violates the claim."""
 
-from __future__ import annotations
-
 import contextlib
 from collections.abc import Sequence
 

@@ -7,8 +7,6 @@ because their many values would look like progress.
 Source: Ecoffet and others, "First return, then explore" (Nature 2021), with footprints as the cells.
 """
 
-from __future__ import annotations
-
 import random
 from collections.abc import Iterable, Sequence
 

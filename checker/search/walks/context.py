@@ -1,7 +1,5 @@
 """A compiled system with the caches, the monitor and the visited states that its random walks share."""
 
-from __future__ import annotations
-
 import random
 from collections.abc import Callable, Hashable, Iterable, Sequence
 from functools import partial

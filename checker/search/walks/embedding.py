@@ -1,7 +1,5 @@
 """Repeats the counterexample of a part of a system in the whole system, with the steps of the other parts between."""
 
-from __future__ import annotations
-
 import random
 from collections.abc import Sequence
 

@@ -5,8 +5,6 @@ changes a slot that it has read. Instances about the same object form a group, w
 combination of values in these slots.
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterator, Sequence
 
 from attrs import Factory, field

@@ -5,8 +5,6 @@ step that has waited longest. Its states, with all their steps, form a small gra
 in an exhaustive check finds true counterexamples there.
 """
 
-from __future__ import annotations
-
 import math
 import random
 from collections.abc import Iterable, Mapping, Sequence

@@ -1,7 +1,5 @@
 """Continues a run that was cut before a timer ended, because the timeout may meet or break a property."""
 
-from __future__ import annotations
-
 import random
 from collections.abc import Iterator, Sequence
 from contextlib import suppress

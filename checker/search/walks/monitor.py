@@ -3,8 +3,6 @@
 The properties of an object are evaluated only once for states (or steps) that agree in all slots that they read.
 """
 
-from __future__ import annotations
-
 from collections.abc import Collection, Iterable, Sequence
 
 from attrs import Factory, field

@@ -1,7 +1,5 @@
 """Repeats the steps of a counterexample with other objects: pod a instead of pod c."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator, Sequence
 from typing import Any
 

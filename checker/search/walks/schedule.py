@@ -9,8 +9,6 @@
 Source: Burckhardt and others, "A Randomized Scheduler with Probabilistic Guarantees of Finding Bugs" (ASPLOS 2010).
 """
 
-from __future__ import annotations
-
 import random
 from collections.abc import Iterator, Sequence
 from collections.abc import Set as AbstractSet

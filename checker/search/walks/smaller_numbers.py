@@ -1,7 +1,5 @@
 """Shrinks the numbers that the steps of a path choose from ranges, towards zero."""
 
-from __future__ import annotations
-
 from collections.abc import Callable, Mapping, Sequence
 from contextlib import suppress
 from itertools import pairwise

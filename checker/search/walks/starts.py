@@ -1,7 +1,5 @@
 """Draws initial states that a reduction may have left out, by running their preparation in a random order."""
 
-from __future__ import annotations
-
 import random
 from collections.abc import Callable
 from functools import partial

@@ -7,8 +7,6 @@ A loop may need one particular number of a wide range in each round, which a wal
 search tries all numbers of the ranges that a check can list.
 """
 
-from __future__ import annotations
-
 import random
 from collections.abc import Collection
 from contextlib import suppress

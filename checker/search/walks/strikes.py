@@ -8,8 +8,6 @@ struck there, the walk is calm: it takes no further fault, and no action of a us
 not aimed, so every run stays possible.
 """
 
-from __future__ import annotations
-
 import random
 from collections.abc import Iterable
 

@@ -1,7 +1,5 @@
 """What a random search needs of each walk, and the walks in Python that give it. `native_walks` gives it faster."""
 
-from __future__ import annotations
-
 import random
 from collections.abc import Callable, Sequence
 from typing import NamedTuple, Protocol

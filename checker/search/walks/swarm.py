@@ -1,7 +1,5 @@
 """A configuration for swarm testing: the scope, the allowed actions, and the strategy that picks steps."""
 
-from __future__ import annotations
-
 from collections.abc import Mapping
 from typing import Literal
 

@@ -3,8 +3,6 @@
 Processes give different codes and tokens to the same value, so neither may enter a hash.
 """
 
-from __future__ import annotations
-
 from typing import Any
 
 from attrs import field

@@ -1,7 +1,5 @@
 """The states that random walks have visited, and a path to each."""
 
-from __future__ import annotations
-
 from array import array
 
 from attrs import field

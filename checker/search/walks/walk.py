@@ -1,7 +1,5 @@
 """A random walk: a schedule picks the steps, and the properties are checked on every state and step."""
 
-from __future__ import annotations
-
 import random
 from itertools import chain
 

@@ -4,8 +4,6 @@ Source: https://kubernetes.io/docs/reference/kubernetes-api/policy-resources/res
 https://kubernetes.io/docs/reference/kubernetes-api/extend-resources/validating-webhook-configuration-v1/
 """
 
-from __future__ import annotations
-
 from collections.abc import Mapping
 
 from attrs import Factory

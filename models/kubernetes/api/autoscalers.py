@@ -3,8 +3,6 @@
 Source: https://kubernetes.io/docs/reference/kubernetes-api/workload-resources/horizontal-pod-autoscaler-v2/
 """
 
-from __future__ import annotations
-
 from clusterproof.data_classes import frozen
 from clusterproof.models.kubernetes.api import defaults
 from clusterproof.models.kubernetes.api.metadata import ObjectMeta, Source

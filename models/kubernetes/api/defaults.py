@@ -5,8 +5,6 @@ The typed objects, the readers of manifests and the API server of operators all 
 Source: the files defaults.go in pkg/apis/*/v1
 """
 
-from __future__ import annotations
-
 from typing import Any
 
 BACKOFF_LIMIT = 6

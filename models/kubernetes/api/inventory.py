@@ -1,7 +1,5 @@
 """What a dump lists. It tells an object that is absent from one that was not read."""
 
-from __future__ import annotations
-
 from clusterproof.data_classes import frozen
 from clusterproof.models.kubernetes.api.omissions import Omission
 

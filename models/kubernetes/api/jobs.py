@@ -1,7 +1,5 @@
 """Jobs and CronJobs as plain frozen values: the content of a manifest after defaulting."""
 
-from __future__ import annotations
-
 from attrs import Factory
 
 from clusterproof.data_classes import frozen

@@ -1,7 +1,5 @@
 """The masks that stand for words in traces and saved dumps."""
 
-from __future__ import annotations
-
 import glob
 import hashlib
 import re

@@ -1,7 +1,5 @@
 """The parts that all objects share: names, labels, and their place in the files."""
 
-from __future__ import annotations
-
 import os
 from collections.abc import Mapping
 from pathlib import Path

@@ -1,7 +1,5 @@
 """NetworkPolicies as plain frozen values. Source: k8s.io/api/networking/v1/types.go"""
 
-from __future__ import annotations
-
 from clusterproof.data_classes import frozen
 from clusterproof.models.kubernetes.api.metadata import LabelSelector, ObjectMeta, Source
 

@@ -1,7 +1,5 @@
 """The parts of the user's cluster that are missing from the manifests that were read."""
 
-from __future__ import annotations
-
 from enum import Enum
 
 from attrs import field

@@ -1,7 +1,5 @@
 """The custom kinds of operators: whether their objects get pods, and which object a workload comes from."""
 
-from __future__ import annotations
-
 import re
 
 from clusterproof.data_classes import frozen

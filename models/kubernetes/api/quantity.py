@@ -4,8 +4,6 @@ Source: https://kubernetes.io/docs/reference/kubernetes-api/common-definitions/q
 staging/src/k8s.io/apimachinery/pkg/api/resource/quantity.go
 """
 
-from __future__ import annotations
-
 import math
 import re
 from fractions import Fraction

@@ -4,8 +4,6 @@ A full name has the kind, as in `Deployment/shop/web`. The ids of the model lack
 the namespace `default`. Stored traces and reports contain these texts, so they cannot change.
 """
 
-from __future__ import annotations
-
 from typing import Any
 
 from clusterproof.data_classes import frozen

@@ -1,7 +1,5 @@
 """What the reader noticed about an object that it could read."""
 
-from __future__ import annotations
-
 from enum import Enum, auto
 
 from clusterproof.data_classes import frozen

@@ -1,7 +1,5 @@
 """Scheduling constraints: node selectors, affinity, taints, tolerations and topology spread."""
 
-from __future__ import annotations
-
 from clusterproof.data_classes import frozen
 from clusterproof.models.kubernetes.api.metadata import LabelSelector, Requirement
 

@@ -1,7 +1,5 @@
 """The violations of the Pod Security Standards in the spec of a pod."""
 
-from __future__ import annotations
-
 from typing import Literal
 
 from clusterproof.data_classes import frozen

@@ -4,8 +4,6 @@ A null selector picks nothing, an empty one picks everything.
 Source: staging/src/k8s.io/apimachinery/pkg/labels/selector.go, pkg/apis/meta/v1/helpers.go (LabelSelectorAsSelector)
 """
 
-from __future__ import annotations
-
 import re
 from collections.abc import Iterable
 

@@ -1,7 +1,5 @@
 """The fields of an object whose values come from another file: the patch of an overlay, or the values of a chart."""
 
-from __future__ import annotations
-
 from collections.abc import Mapping
 
 from clusterproof.models.kubernetes.api.metadata import Source

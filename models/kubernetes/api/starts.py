@@ -1,7 +1,5 @@
 """What can keep a new pod from starting: a certain refusal, or a gate that is not judged."""
 
-from __future__ import annotations
-
 from collections.abc import Mapping
 from enum import Enum, unique
 

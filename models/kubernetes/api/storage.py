@@ -4,8 +4,6 @@ Source: https://kubernetes.io/docs/concepts/storage/persistent-volumes/ and
 https://kubernetes.io/docs/concepts/storage/storage-classes/
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterable
 from typing import Literal
 

@@ -1,7 +1,5 @@
 """Proxies and load balancers, their delays, and the addresses that users call."""
 
-from __future__ import annotations
-
 from collections.abc import Mapping
 from typing import Any, Literal
 

@@ -3,8 +3,6 @@
 Source: pkg/features/kube_features.go for feature gates, which keep their names here; others have theirs beside them.
 """
 
-from __future__ import annotations
-
 import re
 from collections.abc import Mapping
 from typing import Literal

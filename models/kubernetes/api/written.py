@@ -1,7 +1,5 @@
 """Objects as they are written in their files, as plain values that can be compared."""
 
-from __future__ import annotations
-
 import json
 from collections.abc import Iterator, Mapping, Sequence
 from contextlib import suppress

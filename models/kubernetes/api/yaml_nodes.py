@@ -1,7 +1,5 @@
 """A YAML document as a small immutable tree with line numbers."""
 
-from __future__ import annotations
-
 from collections.abc import Mapping
 
 from clusterproof.data_classes import frozen

@@ -3,8 +3,6 @@
 `hello-server` is a small real cluster with its workload; `config-map-trap` and `anti-affinity` are variants with a bug.
 """
 
-from __future__ import annotations
-
 from pathlib import Path
 
 _DIRECTORY = Path(__file__).parent

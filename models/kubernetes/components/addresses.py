@@ -1,7 +1,5 @@
 """Whether an address answers: its load balancer has a target, its proxy answers, and its Service answers."""
 
-from __future__ import annotations
-
 from collections.abc import Callable
 
 from clusterproof.models.kubernetes.components.endpoints import (

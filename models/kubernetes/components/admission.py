@@ -7,8 +7,6 @@ Left out: a LimitRange's limits on claims, and its earlier versions; the warning
 defaults of Pod Security, of which only the labels `enforce` and `enforce-version` of a Namespace count.
 """
 
-from __future__ import annotations
-
 from clusterproof import require
 from clusterproof.models.kubernetes.api import Labels
 from clusterproof.models.kubernetes.components import namespaces, quotas, webhooks

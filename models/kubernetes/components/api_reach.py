@@ -1,7 +1,5 @@
 """Who can reach the API server. This stands below `apiserver.py`, whose webhooks are pods that may need it."""
 
-from __future__ import annotations
-
 from clusterproof.models.kubernetes.components import etcd
 from clusterproof.models.kubernetes.state import Cluster
 from clusterproof.models.kubernetes.state.names import NodeId, PodId

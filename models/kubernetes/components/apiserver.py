@@ -6,8 +6,6 @@ one step cannot conflict. Source: https://kubernetes.io/docs/reference/using-api
 Left out: stale watches and lists, priority and fairness, authorization, API versions and audit.
 """
 
-from __future__ import annotations
-
 from typing import Any, Protocol
 
 from clusterproof import Timer, fresh, require

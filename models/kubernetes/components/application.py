@@ -3,8 +3,6 @@
 The duration of such work is unknown: it may end at any instant, and it does end. A failure is a fault.
 """
 
-from __future__ import annotations
-
 from clusterproof import Component, Timer, require, weak
 from clusterproof.models.kubernetes.api import PodSpec
 from clusterproof.models.kubernetes.components import container_runtime

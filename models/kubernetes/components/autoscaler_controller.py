@@ -9,8 +9,6 @@ policy periods over 15 seconds, scaling may lag behind upstream, but reaches the
 Source: pkg/controller/podautoscaler/horizontal.go
 """
 
-from __future__ import annotations
-
 from typing import NewType, Protocol
 
 from clusterproof import Component, Timer, choose, cover, require, weak

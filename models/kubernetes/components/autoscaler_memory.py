@@ -5,8 +5,6 @@ A recommendation that every sync repeats needs no timer. One that is no longer m
 Source: pkg/controller/podautoscaler/horizontal.go (recommendations, scaleUpEvents, scaleDownEvents)
 """
 
-from __future__ import annotations
-
 from clusterproof import Map, Timer
 from clusterproof.models.kubernetes.decisions.autoscaler import Memory
 from clusterproof.models.kubernetes.decisions.autoscaler_behavior import Recommendation, ScaleEvent

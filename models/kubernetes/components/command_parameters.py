@@ -1,7 +1,5 @@
 """The parameters of the user's commands, such as `replicas: 2..4`."""
 
-from __future__ import annotations
-
 import re
 from collections.abc import Callable, Mapping, Sequence
 from typing import Any

@@ -7,8 +7,6 @@ Left out: `kubectl delete --grace-period`, and preStop hooks that do more than s
 kubelet interrupts begins again. If only one crash is possible, ten minutes of running do not reset the back-off.
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterable
 
 from clusterproof import Timer

@@ -7,8 +7,6 @@ Left out: broken links between control-plane nodes, a failed load balancer, API 
 and the time that etcd needs to elect a leader. With one node, a restarted process does not wait for its Lease.
 """
 
-from __future__ import annotations
-
 from clusterproof import Component, Timer, require, weak
 from clusterproof.equal_names import ignores_names
 from clusterproof.models.kubernetes.components import apiserver, etcd, leader_election

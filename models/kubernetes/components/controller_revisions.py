@@ -5,8 +5,6 @@ Each of the two controllers maintains the revisions of its own sets.
 Source: pkg/controller/history/controller_history.go
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterable
 
 from clusterproof import require

@@ -5,8 +5,6 @@ those of a real metrics server. Source: pkg/controller/podautoscaler/replica_cal
 (computeReplicasForMetrics)
 """
 
-from __future__ import annotations
-
 from collections.abc import Mapping
 
 from clusterproof.models.kubernetes.api.autoscalers import CpuMetric

@@ -5,8 +5,6 @@ Left out: `timeZone`, more than 100 missed times, changes of the schedule or the
 Source: pkg/controller/cronjob/cronjob_controllerv2.go
 """
 
-from __future__ import annotations
-
 from clusterproof import Component, Timer, require, weak
 from clusterproof.models.kubernetes.api.jobs import CronJob
 from clusterproof.models.kubernetes.components import apiserver

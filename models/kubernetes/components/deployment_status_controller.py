@@ -3,8 +3,6 @@
 Source: pkg/controller/deployment/sync.go (syncDeploymentStatus, checkPausedConditions), progress.go
 """
 
-from __future__ import annotations
-
 from clusterproof import cover, require, require_change
 from clusterproof.equal_names import ignores_names
 from clusterproof.models.kubernetes.components import apiserver, rollout_progress

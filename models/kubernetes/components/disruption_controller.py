@@ -5,8 +5,6 @@ Left out: the pods of custom controllers.
 Source: pkg/controller/disruption/disruption.go
 """
 
-from __future__ import annotations
-
 from clusterproof import Component, Timer, require, require_change, weak
 from clusterproof.equal_names import ignores_names
 from clusterproof.models.kubernetes.api.selectors import matches

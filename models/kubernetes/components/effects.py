@@ -3,8 +3,6 @@
 Each value is a promise on which proofs rest. The defaults promise nothing, so they are right for any fault.
 """
 
-from __future__ import annotations
-
 from enum import Enum, auto
 
 from clusterproof.data_classes import frozen

@@ -4,8 +4,6 @@ Every command counts pods with these functions, which look at the containers and
 the kubelet's view, `listens` is a client's, and `serves` needs both.
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterable, Sequence
 from enum import Enum
 

@@ -3,8 +3,6 @@
 Source: staging/src/k8s.io/endpointslice/reconciler.go
 """
 
-from __future__ import annotations
-
 from clusterproof import Component, require, require_change, weak
 from clusterproof.equal_names import ignores_names
 from clusterproof.models.kubernetes.api.selectors import matches_labels

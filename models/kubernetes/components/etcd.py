@@ -3,8 +3,6 @@
 Source: https://etcd.io/docs/v3.6/learning/api_guarantees/, https://etcd.io/docs/v3.6/op-guide/failures/
 """
 
-from __future__ import annotations
-
 from clusterproof import fresh
 from clusterproof.models.kubernetes.state import Cluster, Disk
 from clusterproof.models.kubernetes.state.names import NodeId

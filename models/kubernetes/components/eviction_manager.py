@@ -6,8 +6,6 @@ once. The manager acts only while it reaches the API server. Source: pkg/kubelet
 Left out: disks, process ids and soft thresholds.
 """
 
-from __future__ import annotations
-
 from collections import Counter
 
 import attrs

@@ -3,8 +3,6 @@
 Source: pkg/registry/core/pod/storage/eviction.go
 """
 
-from __future__ import annotations
-
 from clusterproof import Timer
 from clusterproof.models.kubernetes.components import apiserver
 from clusterproof.models.kubernetes.components.disruption_controller import budgets_of

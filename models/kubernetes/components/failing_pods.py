@@ -3,8 +3,6 @@
 For the latter, nobody knows whether a replacement would work. So the pod that replaces a failing one fails too.
 """
 
-from __future__ import annotations
-
 from clusterproof.models.kubernetes.api import PodSpec
 from clusterproof.models.kubernetes.components.initialization import long_running
 from clusterproof.models.kubernetes.decisions.failing_starts import STARTUP_SECONDS, EarlyKill, early_kill

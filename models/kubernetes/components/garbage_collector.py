@@ -8,8 +8,6 @@ Left out: stale graphs, and the finalizers of others. Owners are compared by nam
 applied again takes over its old ReplicaSets.
 """
 
-from __future__ import annotations
-
 from collections.abc import Sequence
 
 from clusterproof import Component, require, weak

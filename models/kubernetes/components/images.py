@@ -7,8 +7,6 @@ without its back-off of up to 300 seconds.
 Source: pkg/kubelet/images/image_manager.go (EnsureImageExists)
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterable
 
 from clusterproof.models.kubernetes import api

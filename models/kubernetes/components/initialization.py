@@ -7,8 +7,6 @@ Left out: the duration of init containers, their restarts in the `backoffLimit` 
 sidecars of a pod. The ConfigMaps of all containers must exist before the first init container starts.
 """
 
-from __future__ import annotations
-
 from clusterproof.models.kubernetes import api
 from clusterproof.models.kubernetes.api import PodSpec
 from clusterproof.models.kubernetes.decisions.pod_actions import (

@@ -11,8 +11,6 @@ not have the condition DisruptionTarget. So a counterexample may use a combinati
 Source: pkg/controller/job/job_controller.go
 """
 
-from __future__ import annotations
-
 from attrs import evolve
 
 from clusterproof import Component, Timer, require, weak

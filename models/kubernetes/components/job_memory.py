@@ -3,8 +3,6 @@
 Source: pkg/controller/job/backoff_utils.go (backoffStore)
 """
 
-from __future__ import annotations
-
 from clusterproof import Timer
 from clusterproof.models.kubernetes.state import Cluster
 

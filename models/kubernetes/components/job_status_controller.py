@@ -3,8 +3,6 @@
 Source: pkg/controller/job/job_controller.go (syncJob, trackJobStatusAndRemoveFinalizers, enactJobFinished)
 """
 
-from __future__ import annotations
-
 from collections.abc import Sequence
 
 from attrs import evolve

@@ -3,8 +3,6 @@
 Source: staging/src/k8s.io/kubectl/pkg/cmd/apply
 """
 
-from __future__ import annotations
-
 from typing import Any
 
 from clusterproof import Timer, fresh

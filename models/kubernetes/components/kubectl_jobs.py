@@ -3,8 +3,6 @@
 Source: staging/src/k8s.io/kubectl/pkg
 """
 
-from __future__ import annotations
-
 from clusterproof import require
 from clusterproof.models.kubernetes.components import apiserver
 from clusterproof.models.kubernetes.components.kubectl import may

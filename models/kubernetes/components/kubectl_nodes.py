@@ -7,8 +7,6 @@ https://kubernetes.io/docs/concepts/cluster-administration/node-shutdown/#non-gr
 A deleted Node comes back when its kubelet restarts, ready and without taints. Control-plane nodes cannot be deleted.
 """
 
-from __future__ import annotations
-
 from clusterproof import require
 from clusterproof.models.kubernetes.components import apiserver, node_objects
 from clusterproof.models.kubernetes.components.kubectl_jobs import user as user  # noqa: PLC0414  (whose further actions these are)

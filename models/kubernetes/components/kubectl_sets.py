@@ -3,8 +3,6 @@
 Source: staging/src/k8s.io/kubectl/pkg
 """
 
-from __future__ import annotations
-
 from collections.abc import Sequence
 
 from clusterproof import require

@@ -4,8 +4,6 @@ A rejected pod has failed, and its workload creates another one for the same nod
 one pod that waits. Only bare pods and those of Jobs fail. Source: pkg/kubelet/lifecycle/predicate.go (generalFilter)
 """
 
-from __future__ import annotations
-
 from clusterproof.models.kubernetes.components.scheduler import placed, taints_of
 from clusterproof.models.kubernetes.decisions.scheduling.node_affinity import node_affinity
 from clusterproof.models.kubernetes.decisions.scheduling.node_ports import node_ports

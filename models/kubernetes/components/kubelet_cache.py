@@ -5,8 +5,6 @@ every sync. Here the five minutes have always passed.
 Source: pkg/kubelet/util/manager/watch_based_manager.go (stopIfIdle)
 """
 
-from __future__ import annotations
-
 from clusterproof.models.kubernetes.api.pods import VariableSource
 from clusterproof.models.kubernetes.api.refs import Ref
 from clusterproof.models.kubernetes.components import api_reach, initialization

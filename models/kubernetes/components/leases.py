@@ -4,8 +4,6 @@ With one control-plane node there is no election: its processes lead whenever th
 staging/src/k8s.io/client-go/tools/leaderelection
 """
 
-from __future__ import annotations
-
 from clusterproof.models.kubernetes.state import Cluster, Lease
 from clusterproof.models.kubernetes.state.names import LeaseId, StaticPodId
 from clusterproof.models.kubernetes.state.scope import ClusterScope

@@ -10,8 +10,6 @@ Sources: kubernetes/ingress-nginx (internal/ingress/controller/endpointslices.go
 (controllers/service/controller.go), kubernetes-sigs/aws-load-balancer-controller (pkg/backend/endpoint_resolver.go)
 """
 
-from __future__ import annotations
-
 from clusterproof import Component, Timer, require, weak
 from clusterproof.models.kubernetes.api.traffic import EXCLUDE_NODE
 from clusterproof.models.kubernetes.components import apiserver

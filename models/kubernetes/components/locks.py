@@ -6,8 +6,6 @@ It keeps the lock on a node that is cut off, too. Kubernetes counts standbys as 
 OrderedReady or a budget may wait for them forever.
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterable
 
 from clusterproof.models.kubernetes.components.container_runtime import runs

@@ -8,8 +8,6 @@ Without their objects, kubelets stop the pods at once; real ones may run them fo
 kubeadm, the first of several members would start a second, empty store, which the model leaves out.
 """
 
-from __future__ import annotations
-
 from clusterproof import require
 from clusterproof.models.kubernetes.components import (
     apiserver,

@@ -5,8 +5,6 @@ partial disruption and stop its evictions. In a zone without any ready node, it 
 Source: https://kubernetes.io/docs/concepts/architecture/nodes/#rate-limits-on-eviction
 """
 
-from __future__ import annotations
-
 from clusterproof.models.kubernetes.api.status import READY_TAINTS
 from clusterproof.models.kubernetes.api.topology import has_quorum_without
 from clusterproof.models.kubernetes.decisions.node_lifecycle import zone_name

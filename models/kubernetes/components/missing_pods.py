@@ -1,7 +1,5 @@
 """The pods that controllers want, and have not created."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 
 from clusterproof.models.kubernetes.components import (

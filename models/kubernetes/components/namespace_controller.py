@@ -5,8 +5,6 @@ Left out: the creation of a namespace, which exists from the beginning; custom o
 Source: pkg/controller/namespace/deletion/namespaced_resources_deleter.go
 """
 
-from __future__ import annotations
-
 from clusterproof import Component, require, weak
 from clusterproof.models.kubernetes.components import apiserver, namespaces
 from clusterproof.models.kubernetes.components.control_plane import controllers_run

@@ -4,8 +4,6 @@ Only namespaces that the user may delete are modelled; all others always exist. 
 staging/src/k8s.io/apiserver/pkg/admission/plugin/namespace/lifecycle/admission.go
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 from typing import NamedTuple
 

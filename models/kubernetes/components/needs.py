@@ -7,8 +7,6 @@ start.
 The API server needs no such record. So it connects no workloads, and a node that is cut off can lack it alone.
 """
 
-from __future__ import annotations
-
 from clusterproof import Component, require, weak
 from clusterproof.models.kubernetes.api import PodSpec
 from clusterproof.models.kubernetes.api.needs import API_SERVER, Effect

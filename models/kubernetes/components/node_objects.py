@@ -3,8 +3,6 @@
 Such nodes have an entry in `removable_nodes`. Without these actions there are no entries, and nothing is read here.
 """
 
-from __future__ import annotations
-
 from clusterproof import Timer
 from clusterproof.models.kubernetes.api import Taint
 from clusterproof.models.kubernetes.decisions.pod_gc import OUT_OF_SERVICE_TAINT_KEY

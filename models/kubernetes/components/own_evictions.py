@@ -5,8 +5,6 @@ No state tells an eviction from a deletion if the pod has no budget, and a refus
 Source: the project's own; see docs/guides/model-your-controller.md.
 """
 
-from __future__ import annotations
-
 from collections.abc import Generator
 from contextlib import contextmanager
 from contextvars import ContextVar

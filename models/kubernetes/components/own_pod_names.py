@@ -5,8 +5,6 @@ A new pod may take any name that no `PodId` holds. The user's code would mistake
 Source: the project's own; see docs/guides/model-your-controller.md.
 """
 
-from __future__ import annotations
-
 import typing
 from collections.abc import Collection, Iterator
 from typing import Any, NoReturn, cast

@@ -4,8 +4,6 @@ Only checks in which a Deployment may be deleted with --cascade=orphan or --casc
 existence of a ReplicaSet. Source: https://kubernetes.io/docs/concepts/architecture/garbage-collection/
 """
 
-from __future__ import annotations
-
 from clusterproof.models.kubernetes.api.selectors import matches
 from clusterproof.models.kubernetes.state import Cluster
 from clusterproof.models.kubernetes.state.names import DeploymentId, PodId, ReplicaSetId

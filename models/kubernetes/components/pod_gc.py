@@ -6,8 +6,6 @@ object. Source: pkg/controller/podgc/gc_controller.go
 Left out: the limit of 12,500 finished pods.
 """
 
-from __future__ import annotations
-
 from clusterproof import Component, Timer, require, weak
 from clusterproof.models.kubernetes.components import admission, apiserver, node_objects
 from clusterproof.models.kubernetes.components.control_plane import controllers_run

@@ -8,8 +8,6 @@ Left out: the condition DisruptionTarget, and start times: of equally important 
 A nomination is not cleared when a more important pod takes its place.
 """
 
-from __future__ import annotations
-
 from collections.abc import Sequence
 
 from clusterproof import choose, require

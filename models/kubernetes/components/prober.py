@@ -9,8 +9,6 @@ port kills only under `restartPolicy: Always`. Left out: a probe's own `terminat
 that the pod lacks, a readiness probe never succeeds, and a liveness probe never fails.
 """
 
-from __future__ import annotations
-
 from collections.abc import Sequence
 
 from clusterproof import Timer

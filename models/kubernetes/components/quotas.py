@@ -7,8 +7,6 @@ Left out: scopes, resources other than counts, requests and limits, updates that
 up to 17 minutes before it retries a refused pod. The pods of a lost node count for up to 12 minutes after deletion.
 """
 
-from __future__ import annotations
-
 from collections.abc import Container, Mapping
 
 from clusterproof import require

@@ -6,8 +6,6 @@ pkg/controller/replicaset/replica_set.go
 Left out: adoption by labels, creation in batches, and `pod-deletion-cost`, which may affect `rollout-keeps-its-floor`.
 """
 
-from __future__ import annotations
-
 from clusterproof import Component, choose, cover, require, require_change, weak
 from clusterproof.equal_names import ignores_names
 from clusterproof.models.kubernetes.components import apiserver, ownership

@@ -4,8 +4,6 @@ Only Deployments with progressDeadlineSeconds in their manifest have it here. Th
 it has passed, as upstream requeues. Source: pkg/controller/deployment/progress.go, sync.go (getNewReplicaSet)
 """
 
-from __future__ import annotations
-
 from clusterproof import Timer
 from clusterproof.data_classes import frozen
 from clusterproof.models.kubernetes import api

@@ -6,8 +6,6 @@ assume the default profile, and that every node has every image.
 Source: pkg/scheduler/schedule_one.go; the filters and the scores are in decisions/scheduling.
 """
 
-from __future__ import annotations
-
 from collections.abc import Mapping, Sequence
 
 from clusterproof import Component, choose, require, weak

@@ -3,8 +3,6 @@
 Source: pkg/scheduler/schedule_one.go (schedulePod), pkg/scheduler/framework/plugins/helper/spread.go
 """
 
-from __future__ import annotations
-
 from collections.abc import Sequence
 
 import attrs

@@ -3,8 +3,6 @@
 Source: pkg/controller/ttlafterfinished/ttlafterfinished_controller.go
 """
 
-from __future__ import annotations
-
 from clusterproof import Component, Timer, require, weak
 from clusterproof.models.kubernetes.components import apiserver
 from clusterproof.models.kubernetes.components.control_plane import controllers_run

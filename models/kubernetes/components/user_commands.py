@@ -3,8 +3,6 @@
 Check files, `clusterproof list`, the scope of a check and its reports use USER_COMMANDS.
 """
 
-from __future__ import annotations
-
 from collections.abc import Callable, Mapping
 
 from attrs import Factory

@@ -6,8 +6,6 @@ Source: pkg/controller/volume/persistentvolume/pv_controller.go and
 pkg/controller/volume/attachdetach/reconciler/reconciler.go
 """
 
-from __future__ import annotations
-
 from clusterproof import Component, Timer, choose, require, weak
 from clusterproof.models.kubernetes.components import node_objects, volumes
 from clusterproof.models.kubernetes.components.control_plane import controllers_run

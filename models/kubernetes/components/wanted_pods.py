@@ -1,7 +1,5 @@
 """Whether a Service should answer: its user may have scaled its workloads to 0, or deleted it."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 
 from clusterproof.models.kubernetes.api.selectors import selects_a_leader

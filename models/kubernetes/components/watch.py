@@ -5,8 +5,6 @@ objects, nothing is read or written here. Source: sigs.k8s.io/controller-runtime
 pkg/handler/enqueue_owner.go; staging/src/k8s.io/client-go/util/workqueue/queue.go (a key is in the queue once)
 """
 
-from __future__ import annotations
-
 from typing import Any
 
 from clusterproof.models.kubernetes.state import (

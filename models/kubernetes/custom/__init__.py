@@ -4,8 +4,6 @@ Unlike in `models/operators`, the controller is written for the model, and runs 
 this file exports are promised in docs/reference/api.md.
 """
 
-from __future__ import annotations
-
 from clusterproof.models.kubernetes.custom.controller import CustomController
 from clusterproof.models.kubernetes.custom.crd import CustomResourceDefinition, load_crd
 from clusterproof.models.kubernetes.custom.pod_template import load_pod_template

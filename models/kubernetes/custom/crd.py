@@ -4,8 +4,6 @@ Source: https://kubernetes.io/docs/reference/kubernetes-api/extend-resources/cus
 staging/src/k8s.io/apiextensions-apiserver/pkg/apis/apiextensions/validation/validation.go
 """
 
-from __future__ import annotations
-
 from pathlib import Path
 
 from clusterproof.data_classes import frozen

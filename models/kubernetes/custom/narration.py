@@ -1,7 +1,5 @@
 """Describes the states and steps of a cluster with custom objects."""
 
-from __future__ import annotations
-
 from collections.abc import Sequence
 
 from attrs import evolve

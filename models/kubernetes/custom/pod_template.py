@@ -1,7 +1,5 @@
 """The pods that a controller creates, from the manifest of a pod."""
 
-from __future__ import annotations
-
 from pathlib import Path
 
 from clusterproof.models.kubernetes.api import PodTemplate

@@ -4,8 +4,6 @@ The process is not a pod of the model: it runs as long as the cluster can run it
 staging/src/k8s.io/client-go/tools/cache/reflector.go (ListAndWatch: a new informer lists every object)
 """
 
-from __future__ import annotations
-
 from collections.abc import Mapping
 
 from clusterproof import Action, Component, Timer, require, weak

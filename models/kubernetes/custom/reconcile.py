@@ -5,8 +5,6 @@ queues the object again. A second write is an error, and so is a write in a prop
 sigs.k8s.io/controller-runtime/pkg/reconcile (Reconciler). It is level-triggered: a call does not know its reason.
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterator, Mapping, MutableMapping
 from typing import Any
 

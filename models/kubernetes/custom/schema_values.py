@@ -4,8 +4,6 @@ The rules are those of the API server in `api/rest`. Only the wording is added h
 Source: https://kubernetes.io/docs/tasks/extend-kubernetes/custom-resources/custom-resource-definitions/
 """
 
-from __future__ import annotations
-
 import re
 from collections.abc import Iterator
 from types import MappingProxyType

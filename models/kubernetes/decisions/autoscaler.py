@@ -4,8 +4,6 @@ Source: pkg/controller/podautoscaler/horizontal.go (reconcileAutoscaler, normali
 normalizeDesiredReplicasWithBehaviors)
 """
 
-from __future__ import annotations
-
 from collections.abc import Sequence
 
 from clusterproof.data_classes import frozen

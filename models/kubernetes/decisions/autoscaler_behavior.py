@@ -4,8 +4,6 @@ Events and recommendations are in the controller's memory: a restart forgets the
 Source: pkg/controller/podautoscaler/horizontal.go; pkg/apis/autoscaling/v2/defaults.go
 """
 
-from __future__ import annotations
-
 import math
 from collections.abc import Iterable, Sequence
 

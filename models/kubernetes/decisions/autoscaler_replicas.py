@@ -4,8 +4,6 @@ Usages are integers in thousandths, as the API server returns them; ratios are d
 Source: pkg/controller/podautoscaler/replica_calculator.go, pkg/controller/podautoscaler/metrics/utilization.go
 """
 
-from __future__ import annotations
-
 import math
 from collections.abc import Iterable, Mapping
 

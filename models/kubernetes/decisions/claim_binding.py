@@ -7,8 +7,6 @@ Source: pkg/controller/volume/persistentvolume/{pv_controller,index}.go (syncUnb
 k8s.io/component-helpers/storage/volume/pv_helpers.go and plugin/pkg/admission/storage/storageclass/setdefault
 """
 
-from __future__ import annotations
-
 from collections.abc import Mapping, Sequence
 from enum import Enum, auto
 from functools import cached_property

@@ -5,8 +5,6 @@ Source: pkg/controller/history/controller_history.go, pkg/controller/daemon/upda
 pkg/controller/statefulset/stateful_set_control.go
 """
 
-from __future__ import annotations
-
 from collections.abc import Collection, Iterable
 
 from clusterproof.data_classes import frozen

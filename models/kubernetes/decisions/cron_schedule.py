@@ -3,8 +3,6 @@
 Source: github.com/robfig/cron/v3 (ParseStandard, SpecSchedule.Next), as pkg/controller/cronjob uses it.
 """
 
-from __future__ import annotations
-
 import re
 from datetime import datetime, timedelta
 

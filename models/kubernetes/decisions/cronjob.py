@@ -3,8 +3,6 @@
 Source: pkg/controller/cronjob/cronjob_controllerv2.go (syncCronJob, cleanupFinishedJobs)
 """
 
-from __future__ import annotations
-
 from collections.abc import Sequence
 from typing import Literal
 

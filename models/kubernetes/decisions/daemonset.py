@@ -4,8 +4,6 @@ Updates are in `daemonset_update`.
 Source: pkg/controller/daemon/daemon_controller.go, pkg/controller/daemon/util/daemonset_util.go
 """
 
-from __future__ import annotations
-
 from collections.abc import Mapping, Sequence
 
 from attrs import evolve

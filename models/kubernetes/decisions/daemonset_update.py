@@ -3,8 +3,6 @@
 Source: pkg/controller/daemon/update.go, pkg/controller/daemon/util/daemonset_util.go
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterable, Mapping, Sequence
 
 from clusterproof.data_classes import frozen

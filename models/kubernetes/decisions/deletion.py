@@ -4,8 +4,6 @@ Source: staging/src/k8s.io/apiserver/pkg/registry/generic/registry/store.go,
 https://kubernetes.io/docs/concepts/architecture/garbage-collection/#cascading-deletion
 """
 
-from __future__ import annotations
-
 import enum
 from collections.abc import Sequence
 

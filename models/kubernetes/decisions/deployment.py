@@ -6,8 +6,6 @@ resolved already: see `percent`. Scalings are in the order in which the controll
 Source: pkg/controller/deployment/{rolling,recreate,sync}.go, pkg/controller/deployment/util/deployment_util.go
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterable, Sequence
 
 import attrs

@@ -3,8 +3,6 @@
 Source: pkg/controller/deployment/{sync,progress}.go, pkg/controller/deployment/util/deployment_util.go
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterable
 
 import attrs

@@ -3,8 +3,6 @@
 Source: pkg/controller/disruption/disruption.go
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterable, Mapping
 
 from attrs import Factory

@@ -3,8 +3,6 @@
 Source: staging/src/k8s.io/kubectl/pkg/drain/filters.go
 """
 
-from __future__ import annotations
-
 IGNORE_DAEMON_SETS, DELETE_EMPTY_DIR, FORCE = "--ignore-daemonsets", "--delete-emptydir-data", "--force"
 
 

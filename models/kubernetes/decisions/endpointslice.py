@@ -3,8 +3,6 @@
 Source: staging/src/k8s.io/endpointslice/{util/controller_utils,utils}.go
 """
 
-from __future__ import annotations
-
 from clusterproof.data_classes import frozen
 
 

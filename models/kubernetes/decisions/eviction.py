@@ -3,8 +3,6 @@
 Source: pkg/registry/core/pod/storage/eviction.go
 """
 
-from __future__ import annotations
-
 from collections.abc import Sequence
 from enum import Enum
 

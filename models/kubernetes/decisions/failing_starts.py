@@ -1,7 +1,5 @@
 """Why the containers of a pod never start, as far as its spec shows it. Checks and drills share these rules."""
 
-from __future__ import annotations
-
 from collections.abc import Mapping
 from math import ceil
 from typing import Any

@@ -3,8 +3,6 @@
 Source: pkg/controller/garbagecollector/garbagecollector.go
 """
 
-from __future__ import annotations
-
 import enum
 from collections.abc import Iterable, Sequence
 

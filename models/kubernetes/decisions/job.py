@@ -5,8 +5,6 @@
 Source: pkg/controller/job/job_controller.go
 """
 
-from __future__ import annotations
-
 from collections.abc import Sequence
 from functools import cmp_to_key
 

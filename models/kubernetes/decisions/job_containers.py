@@ -1,7 +1,5 @@
 """Whether all containers of a pod that should run to completion exit by themselves."""
 
-from __future__ import annotations
-
 from clusterproof.models.kubernetes.api import Container, PodSpec
 
 

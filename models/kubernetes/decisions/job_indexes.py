@@ -4,8 +4,6 @@ They are kept as intervals, first and last included, in order and apart from eac
 Source: pkg/controller/job/indexed_job_utils.go
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterable
 
 Interval = tuple[int, int]

@@ -3,8 +3,6 @@
 Source: pkg/controller/job/job_controller.go (syncJob, enactJobFinished), success_policy.go, indexed_job_utils.go
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterable, Sequence
 
 from clusterproof.data_classes import frozen

@@ -6,8 +6,6 @@ once no pod is left. Here, Complete and Failed stand for the outcome.
 Source: pkg/controller/job/job_controller.go (syncJob, manageJob, trackJobStatusAndRemoveFinalizers)
 """
 
-from __future__ import annotations
-
 from collections.abc import Sequence
 
 from clusterproof.data_classes import frozen

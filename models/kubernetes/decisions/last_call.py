@@ -1,7 +1,5 @@
 """A cache for the last result of a function."""
 
-from __future__ import annotations
-
 from collections.abc import Callable
 from functools import wraps
 

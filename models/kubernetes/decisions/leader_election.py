@@ -6,8 +6,6 @@ are never compared with that clock. There is no fencing: an old holder may still
 Source: staging/src/k8s.io/client-go/tools/leaderelection/leaderelection.go
 """
 
-from __future__ import annotations
-
 from attrs import evolve
 
 from clusterproof.data_classes import frozen

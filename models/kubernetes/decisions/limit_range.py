@@ -3,8 +3,6 @@
 Source: plugin/pkg/admission/limitranger/admission.go
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterable, Iterator, Mapping
 
 from attrs import evolve

@@ -4,8 +4,6 @@ The scheduler adds up requests, but both of these see the use. Neither asks a Po
 Source: pkg/kubelet/eviction/{eviction_manager,helpers}.go
 """
 
-from __future__ import annotations
-
 from collections.abc import Sequence
 
 from clusterproof.data_classes import frozen

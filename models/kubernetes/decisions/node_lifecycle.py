@@ -5,8 +5,6 @@ clock since it last saw a change, so a restarted controller gives every node the
 Source: pkg/controller/nodelifecycle/node_lifecycle_controller.go, https://kubernetes.io/docs/concepts/architecture/nodes/
 """
 
-from __future__ import annotations
-
 import enum
 from collections.abc import Sequence
 

@@ -3,8 +3,6 @@
 Source: staging/src/k8s.io/apimachinery/pkg/util/intstr/intstr.go, pkg/controller/deployment/util/deployment_util.go
 """
 
-from __future__ import annotations
-
 from clusterproof.models.kubernetes.api import IntOrPercent
 
 

@@ -4,8 +4,6 @@ Source: pkg/kubelet/kuberuntime/kuberuntime_manager.go (computePodActions),
 pkg/kubelet/kuberuntime/kuberuntime_container.go (computeInitContainerActions)
 """
 
-from __future__ import annotations
-
 from collections.abc import Sequence
 
 from clusterproof.data_classes import frozen

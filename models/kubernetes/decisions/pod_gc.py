@@ -4,8 +4,6 @@ It looks every 20 seconds, deletes with a grace of 0 seconds, and asks no kubele
 Source: pkg/controller/podgc/gc_controller.go
 """
 
-from __future__ import annotations
-
 from collections.abc import Callable, Collection, Iterable, Mapping
 
 from clusterproof.data_classes import frozen

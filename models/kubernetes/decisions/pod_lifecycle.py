@@ -4,8 +4,6 @@ Source: pkg/kubelet/kubelet_pods.go, pkg/kubelet/status/generate.go, pkg/kubelet
 pkg/registry/core/pod/strategy.go, staging/src/k8s.io/client-go/util/flowcontrol/backoff.go
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterable, Sequence
 from enum import Enum
 

@@ -4,8 +4,6 @@ Source: staging/src/k8s.io/pod-security-admission/admission/admission.go and
 https://kubernetes.io/docs/concepts/security/pod-security-admission/
 """
 
-from __future__ import annotations
-
 import re
 
 from clusterproof.models.kubernetes.api import Labels, PodSpec

@@ -3,8 +3,6 @@
 Source: pkg/kubelet/kubelet_pods.go (convertToAPIContainerStatuses)
 """
 
-from __future__ import annotations
-
 from clusterproof.data_classes import frozen
 
 UNKNOWN_EXIT_CODE = 137

@@ -5,8 +5,6 @@ PORT listens on that port. If it declares that port, it listens on its other dec
 variable listens on every port.
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterable
 
 from clusterproof.models.kubernetes.api import ConfigMap, Container, Probe

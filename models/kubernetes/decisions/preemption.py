@@ -4,8 +4,6 @@ Source: pkg/scheduler/framework/plugins/defaultpreemption/default_preemption.go,
 pkg/scheduler/framework/preemption/preemption.go
 """
 
-from __future__ import annotations
-
 from collections.abc import Callable, Collection, Mapping, Sequence
 
 from attrs import evolve

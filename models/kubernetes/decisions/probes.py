@@ -3,8 +3,6 @@
 Source: pkg/kubelet/prober/worker.go (doProbe)
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterable
 from math import ceil
 from typing import Literal

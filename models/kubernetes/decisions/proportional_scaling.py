@@ -3,8 +3,6 @@
 Source: pkg/controller/deployment/sync.go (scale), pkg/controller/deployment/util/deployment_util.go
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterable, Sequence
 
 from clusterproof.models.kubernetes.decisions.deployment import (

@@ -3,8 +3,6 @@
 Source: pkg/proxy/{topology,serviceport}.go, pkg/proxy/iptables/proxier.go
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterable, Sequence
 from enum import Enum
 

@@ -1,7 +1,5 @@
 """Finds the pods that scheduling rules connect, without comparing all pairs."""
 
-from __future__ import annotations
-
 from collections.abc import Iterable, Iterator, Sequence
 
 from clusterproof.groups import grouped

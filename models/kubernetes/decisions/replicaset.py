@@ -3,8 +3,6 @@
 Source: pkg/controller/replicaset/{replica_set,replica_set_utils}.go, pkg/controller/controller_utils.go
 """
 
-from __future__ import annotations
-
 import math
 from collections.abc import Iterable, Sequence
 

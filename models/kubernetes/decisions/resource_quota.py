@@ -4,8 +4,6 @@ Amounts are integers: cpu in millicores, memory in bytes, others as counted.
 Source: pkg/quota/v1/evaluator/core/pods.go, plugin/pkg/admission/resourcequota/controller.go
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterable, Mapping
 
 from clusterproof.models.kubernetes.api import Container, PodSpec

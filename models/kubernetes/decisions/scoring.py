@@ -5,8 +5,6 @@ has every image, it gives all of them the same.
 Source: pkg/scheduler/schedule_one.go (prioritizeNodes, selectHost), pkg/scheduler/apis/config/v1/default_plugins.go
 """
 
-from __future__ import annotations
-
 from collections.abc import Mapping, Sequence
 from functools import partial
 

@@ -3,8 +3,6 @@
 Source: pkg/api/v1/pod/util.go (FindPort), staging/src/k8s.io/endpointslice/utils.go (getEndpointPorts)
 """
 
-from __future__ import annotations
-
 from collections.abc import Collection, Iterable
 from enum import Enum
 

@@ -4,8 +4,6 @@ A pod's identity is its name, <set>-<ordinal>: while an object of that name exis
 Source: pkg/controller/statefulset/{stateful_set_control,stateful_set_utils}.go
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterable, Sequence
 from typing import Literal
 

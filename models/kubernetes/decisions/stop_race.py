@@ -4,8 +4,6 @@ Sources: https://kubernetes.io/docs/concepts/workloads/pods/pod-lifecycle/#pod-t
 pkg/kubelet/kuberuntime/kuberuntime_container.go (killContainer)
 """
 
-from __future__ import annotations
-
 from clusterproof.models.kubernetes.api import Container, PodSpec, Service
 
 PROXIES = ("envoy", "haproxy", "nginx", "proxy")

@@ -5,8 +5,6 @@ Source: pkg/controller/tainteviction/taint_eviction.go,
 https://kubernetes.io/docs/concepts/scheduling-eviction/taint-and-toleration/#taint-based-evictions
 """
 
-from __future__ import annotations
-
 import enum
 from collections.abc import Iterable, Sequence
 

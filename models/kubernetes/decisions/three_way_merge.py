@@ -6,8 +6,6 @@ Source: staging/src/k8s.io/apimachinery/pkg/util/strategicpatch/patch.go, Create
 patchStrategy and patchMergeKey in staging/src/k8s.io/api/{core,apps}/v1/types.go
 """
 
-from __future__ import annotations
-
 from collections.abc import Mapping, Sequence
 from typing import Any
 

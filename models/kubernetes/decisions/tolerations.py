@@ -4,8 +4,6 @@ Source: staging/src/k8s.io/component-helpers/scheduling/corev1/helpers.go,
 https://kubernetes.io/docs/concepts/scheduling-eviction/taint-and-toleration/
 """
 
-from __future__ import annotations
-
 import re
 from collections.abc import Collection, Iterable, Sequence
 

@@ -3,8 +3,6 @@
 Source: pkg/controller/disruption/disruption.go (getExpectedPodCount, updatePdbStatus)
 """
 
-from __future__ import annotations
-
 from clusterproof.models.kubernetes.api import PodDisruptionBudget
 from clusterproof.wording import counted
 

@@ -1,7 +1,5 @@
 """Chooses the changed fields of a cluster's step that are worth reading, and the words for their values."""
 
-from __future__ import annotations
-
 from collections.abc import Mapping, Sequence
 
 from attrs import evolve

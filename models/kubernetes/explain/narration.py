@@ -1,7 +1,5 @@
 """Describes the states of the Kubernetes model in the words of people who run clusters."""
 
-from __future__ import annotations
-
 from collections.abc import Iterable, Iterator, Mapping, Sequence
 from functools import partial
 

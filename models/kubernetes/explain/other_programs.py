@@ -1,7 +1,5 @@
 """What pods need from programs that are not modelled. Checks and drills name it as an assumption."""
 
-from __future__ import annotations
-
 import json
 import re
 from collections.abc import Iterator

@@ -3,8 +3,6 @@
 The two can differ: the pods of a lost machine are dead, but kubectl prints `Running` until the loss is noticed.
 """
 
-from __future__ import annotations
-
 from collections.abc import Collection, Iterator, Mapping
 from typing import Any, Literal
 

@@ -3,8 +3,6 @@
 Source: https://kubernetes.io/docs/reference/access-authn-authz/validating-admission-policy/
 """
 
-from __future__ import annotations
-
 from collections.abc import Mapping
 
 from clusterproof.models.kubernetes.api import LabelSelector

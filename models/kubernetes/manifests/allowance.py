@@ -3,8 +3,6 @@
 A value that is kept takes about 200 bytes. A dump of 1,000 Deployments with their pods has a tenth of either limit.
 """
 
-from __future__ import annotations
-
 from clusterproof.data_classes import define
 from clusterproof.models.kubernetes.manifests.errors import ManifestError
 

@@ -1,7 +1,5 @@
 """Tells claims, volumes and classes when they reach the cluster, because that decides which of them are bound."""
 
-from __future__ import annotations
-
 from attrs import evolve
 
 from clusterproof.models.kubernetes.api import Manifests, StatefulSet

@@ -4,8 +4,6 @@ Source: https://kubernetes.io/docs/reference/kubernetes-api/workload-resources/h
 pkg/apis/autoscaling/v2/defaults.go and pkg/apis/autoscaling/validation/validation.go
 """
 
-from __future__ import annotations
-
 from collections.abc import Collection
 
 from clusterproof.models.kubernetes.api import defaults

@@ -5,8 +5,6 @@ https://cloud.google.com/kubernetes-engine/docs/concepts/container-native-load-b
 https://kubernetes.github.io/ingress-nginx/user-guide/nginx-configuration/annotations/#service-upstream
 """
 
-from __future__ import annotations
-
 import re
 from collections.abc import Iterator, Mapping
 

@@ -4,8 +4,6 @@ Only `tls.crt` is decoded, and no message quotes a value of a Secret.
 Source: https://cert-manager.io/docs/reference/api-docs/#cert-manager.io/v1.CertificateStatus
 """
 
-from __future__ import annotations
-
 import base64
 from collections.abc import Collection, Iterator, Sequence
 from datetime import UTC, datetime

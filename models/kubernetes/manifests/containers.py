@@ -4,8 +4,6 @@ Source: https://kubernetes.io/docs/reference/kubernetes-api/workload-resources/p
 pkg/apis/core/v1/defaults.go (SetDefaults_Pod), pkg/apis/core/validation/validation.go (validateContainers)
 """
 
-from __future__ import annotations
-
 import re
 from collections.abc import Callable
 

@@ -1,7 +1,5 @@
 """The objects of a folder, as whoever searched and rendered it hands them to the loader."""
 
-from __future__ import annotations
-
 from collections.abc import Collection, Sequence
 
 from attrs import Factory

@@ -1,7 +1,5 @@
 """The programs that keep data. Manifests do not say this, so every guess about a data store reads this table."""
 
-from __future__ import annotations
-
 from enum import Enum, auto
 
 from clusterproof.data_classes import frozen

@@ -3,8 +3,6 @@
 Source: pkg/api/pod/util.go (dropDisabledFields), pkg/registry/batch/job/strategy.go (dropDisabledFields)
 """
 
-from __future__ import annotations
-
 from attrs import evolve
 
 from clusterproof.models.kubernetes.api import Container, Manifests, PodAffinityTerm, PodSpec, WeightedPodAffinityTerm

@@ -4,8 +4,6 @@ Source: https://kubernetes.io/docs/reference/kubernetes-api/policy-resources/pod
 pkg/apis/policy/validation/validation.go (ValidatePodDisruptionBudgetSpec)
 """
 
-from __future__ import annotations
-
 from clusterproof.models.kubernetes.api import PodDisruptionBudget
 from clusterproof.models.kubernetes.manifests.fields import Fields
 from clusterproof.models.kubernetes.manifests.metadata import read_metadata

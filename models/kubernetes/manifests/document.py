@@ -1,7 +1,5 @@
 """Collects the notes and warnings about one object while it is read."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 
 from attrs import evolve, field

@@ -1,7 +1,5 @@
 """Parses manifests and skips the parts that are never read, which make up most of a cluster dump."""
 
-from __future__ import annotations
-
 import re
 from collections.abc import Mapping
 

@@ -1,7 +1,5 @@
 """Finds containers that never exit by themselves, by their command or image."""
 
-from __future__ import annotations
-
 import re
 from collections.abc import Sequence
 

@@ -1,7 +1,5 @@
 """The error for invalid manifests."""
 
-from __future__ import annotations
-
 from clusterproof.models.kubernetes.api import Source
 
 _MAX_PART_LENGTH = 300

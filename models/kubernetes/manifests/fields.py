@@ -7,8 +7,6 @@
 A missing or null field gives the default, as in the API.
 """
 
-from __future__ import annotations
-
 import difflib
 import re
 from collections.abc import Callable, Collection, Iterable, Iterator

@@ -1,7 +1,5 @@
 """Guesses which keys a controller or a hook writes into a Secret or ConfigMap after it is applied."""
 
-from __future__ import annotations
-
 import re
 from collections.abc import Iterator, Mapping
 

@@ -1,7 +1,5 @@
 """Decides which of the fields and kinds that the model ignores cannot change a verdict. All others might."""
 
-from __future__ import annotations
-
 import re
 
 from clusterproof.models.kubernetes.api.other import OtherObject

@@ -4,8 +4,6 @@ Sources: https://helm.sh/docs/topics/charts_hooks/, https://argo-cd.readthedocs.
 https://argo-cd.readthedocs.io/en/stable/user-guide/helm/#helm-hooks
 """
 
-from __future__ import annotations
-
 from collections.abc import Mapping
 from enum import Enum, IntEnum
 from typing import NamedTuple

@@ -3,8 +3,6 @@
 Source: the functions ValidateUpdate in pkg/registry, and those called Validate...Update in pkg/apis/*/validation
 """
 
-from __future__ import annotations
-
 from base64 import b64encode
 from collections.abc import Callable, Mapping
 from fractions import Fraction

@@ -1,7 +1,5 @@
 """Finds out which kinds a dump lists in full, and what `--live` could not read."""
 
-from __future__ import annotations
-
 from collections.abc import Collection, Iterator, Mapping, Sequence
 from typing import Any
 

@@ -5,8 +5,6 @@ https://kubernetes.io/docs/reference/kubernetes-api/workload-resources/cron-job-
 and pkg/apis/batch/validation/validation.go (ValidateJobSpec, ValidateCronJobSpec)
 """
 
-from __future__ import annotations
-
 from clusterproof.models.kubernetes.api import LabelSelector, ObjectMeta, PodTemplate, Source, defaults
 from clusterproof.models.kubernetes.api.jobs import CronJob, Job, PodFailurePolicyRule, SuccessPolicyRule
 from clusterproof.models.kubernetes.api.selectors import matches

@@ -1,7 +1,5 @@
 """Lists of objects, as `kubectl get -o yaml` prints them."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 
 from attrs import evolve

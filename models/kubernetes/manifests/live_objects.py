@@ -1,7 +1,5 @@
 """Selects the objects and fields of a live cluster that are kept."""
 
-from __future__ import annotations
-
 import base64
 from collections.abc import Iterator, Mapping, Sequence
 from contextlib import suppress

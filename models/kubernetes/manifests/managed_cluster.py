@@ -1,7 +1,5 @@
 """Clusters with a control plane that a provider runs, such as EKS, GKE and AKS: all nodes are workers."""
 
-from __future__ import annotations
-
 from collections.abc import Sequence
 
 from clusterproof.models.kubernetes.api import NodeSpec, Topology

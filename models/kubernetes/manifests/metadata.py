@@ -3,8 +3,6 @@
 Source: https://kubernetes.io/docs/reference/kubernetes-api/common-definitions/object-meta/
 """
 
-from __future__ import annotations
-
 from clusterproof.models.kubernetes.api import ObjectMeta
 from clusterproof.models.kubernetes.api.yaml_nodes import MapNode, Node, ScalarNode
 from clusterproof.models.kubernetes.manifests.fields import Fields

@@ -4,8 +4,6 @@ Source: https://kubernetes.io/docs/concepts/overview/working-with-objects/names/
 staging/src/k8s.io/apimachinery/pkg/util/validation/validation.go
 """
 
-from __future__ import annotations
-
 import re
 
 from clusterproof.data_classes import frozen

@@ -1,7 +1,5 @@
 """Reads NetworkPolicies. Source: pkg/apis/networking/v1/defaults.go, pkg/apis/networking/validation/validation.go"""
 
-from __future__ import annotations
-
 from collections.abc import Iterable, Iterator
 
 from clusterproof.models.kubernetes.api import LabelSelector

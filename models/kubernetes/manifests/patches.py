@@ -1,7 +1,5 @@
 """Applies strategic merge patches, as far as fixes and the templates of Argo CD use them."""
 
-from __future__ import annotations
-
 from collections.abc import Mapping, Sequence
 from typing import Any
 

@@ -1,7 +1,5 @@
 """Refuses what Pod Security admission refuses: unknown levels and versions, and bare pods that violate a policy."""
 
-from __future__ import annotations
-
 from collections.abc import Iterable
 
 from clusterproof.models.kubernetes.api import Labels, Manifests

@@ -1,7 +1,5 @@
 """All pod specs in manifests: those of pods, and those in the templates of workloads."""
 
-from __future__ import annotations
-
 from collections.abc import Callable, Iterator
 from typing import Any
 

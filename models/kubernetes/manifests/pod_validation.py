@@ -1,7 +1,5 @@
 """Refuses a pod or a template for the rules that depend on the version of Kubernetes, at the line of the field."""
 
-from __future__ import annotations
-
 from collections.abc import Iterable
 
 from attrs import evolve

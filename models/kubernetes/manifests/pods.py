@@ -4,8 +4,6 @@ Source: https://kubernetes.io/docs/reference/kubernetes-api/workload-resources/p
 pkg/apis/core/v1/defaults.go (SetDefaults_PodSpec), pkg/apis/core/validation/validation.go (ValidatePodSpec)
 """
 
-from __future__ import annotations
-
 from collections.abc import Collection, Generator, Mapping, Sequence
 from contextlib import contextmanager
 

@@ -4,8 +4,6 @@ Source: https://kubernetes.io/docs/concepts/scheduling-eviction/pod-priority-pre
 plugin/pkg/admission/priority/admission.go and pkg/apis/scheduling/validation/validation.go
 """
 
-from __future__ import annotations
-
 from attrs import evolve
 
 from clusterproof.models.kubernetes.api import Manifests

@@ -4,8 +4,6 @@ Source: https://kubernetes.io/docs/reference/kubernetes-api/workload-resources/p
 pkg/apis/core/v1/defaults.go (SetDefaults_Probe), pkg/apis/core/validation/validation.go (validateProbe)
 """
 
-from __future__ import annotations
-
 import re
 
 from clusterproof.models.kubernetes.api import Probe, defaults

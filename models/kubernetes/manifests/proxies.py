@@ -5,8 +5,6 @@ https://gateway-api.sigs.k8s.io/geps/gep-1762/ (the label of a Gateway's pods), 
 https://istio.io/latest/docs/reference/config/networking/gateway/
 """
 
-from __future__ import annotations
-
 import re
 from collections.abc import Iterable, Iterator, Mapping
 from functools import cached_property

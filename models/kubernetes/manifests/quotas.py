@@ -4,8 +4,6 @@ Source: https://kubernetes.io/docs/reference/kubernetes-api/policy-resources/res
 pkg/apis/core/validation/validation.go (ValidateResourceQuotaSpec)
 """
 
-from __future__ import annotations
-
 from clusterproof.models.kubernetes.api.admission import LimitRange, LimitRangeItem, ResourceQuota
 from clusterproof.models.kubernetes.api.quantity import cpu_millicores, rounded_amount
 from clusterproof.models.kubernetes.decisions.resource_quota import is_counted

@@ -3,8 +3,6 @@
 Source: staging/src/k8s.io/component-helpers/resource/helpers.go (PodRequests)
 """
 
-from __future__ import annotations
-
 from collections import Counter
 from collections.abc import Mapping
 

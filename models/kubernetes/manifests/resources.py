@@ -1,7 +1,5 @@
 """One YAML document, with the file and line at which users change each of its fields."""
 
-from __future__ import annotations
-
 import json
 from collections.abc import Callable, Iterator
 from typing import Any

@@ -6,8 +6,6 @@ https://istio.io/latest/docs/reference/config/networking/virtual-service/, and
 https://doc.traefik.io/traefik/routing/providers/kubernetes-crd/
 """
 
-from __future__ import annotations
-
 import json
 import re
 from collections.abc import Iterator, Mapping, Sequence

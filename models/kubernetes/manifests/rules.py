@@ -1,7 +1,5 @@
 """Validation rules that fields of many kinds share."""
 
-from __future__ import annotations
-
 import re
 from collections.abc import Callable, Hashable, Iterable, Sequence
 

@@ -6,8 +6,6 @@ https://kubernetes.io/docs/concepts/scheduling-eviction/topology-spread-constrai
 pkg/apis/core/validation/validation.go (validateAffinity, ValidateTolerations, validateTopologySpreadConstraints)
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 
 from clusterproof.models.kubernetes.api import (

@@ -1,7 +1,5 @@
 """Keeps the values of Secrets out of messages and traces."""
 
-from __future__ import annotations
-
 import base64
 import json
 import re

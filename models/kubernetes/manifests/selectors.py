@@ -4,8 +4,6 @@ Source: https://kubernetes.io/docs/reference/kubernetes-api/common-definitions/l
 staging/src/k8s.io/apimachinery/pkg/apis/meta/v1/validation/validation.go
 """
 
-from __future__ import annotations
-
 from clusterproof.models.kubernetes.api import Labels, LabelSelector, Requirement
 from clusterproof.models.kubernetes.api.selectors import matches
 from clusterproof.models.kubernetes.manifests.fields import Fields, did_you_mean

@@ -4,8 +4,6 @@ Source: https://kubernetes.io/docs/reference/kubernetes-api/service-resources/se
 pkg/apis/core/v1/defaults.go (SetDefaults_Service), pkg/apis/core/validation/validation.go (ValidateService)
 """
 
-from __future__ import annotations
-
 from clusterproof.models.kubernetes.api import Service, ServicePort
 from clusterproof.models.kubernetes.api.yaml_nodes import ScalarNode
 from clusterproof.models.kubernetes.manifests.containers import PROTOCOLS

@@ -6,8 +6,6 @@ pkg/apis/apps/v1/defaults.go (SetDefaults_StatefulSet, SetDefaults_DaemonSet) an
 pkg/apis/apps/validation/validation.go (ValidateStatefulSetSpec, ValidateDaemonSetSpec)
 """
 
-from __future__ import annotations
-
 from clusterproof.models.kubernetes.api import DaemonSet, IntOrPercent, StatefulSet, defaults
 from clusterproof.models.kubernetes.manifests.fields import INT32_MAX, Fields
 from clusterproof.models.kubernetes.manifests.metadata import read_metadata

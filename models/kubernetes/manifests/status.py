@@ -1,7 +1,5 @@
 """Collects the status of a cluster from its objects, while their specifications are read elsewhere."""
 
-from __future__ import annotations
-
 from collections.abc import Callable, Mapping
 from contextlib import suppress
 from functools import cached_property, partial

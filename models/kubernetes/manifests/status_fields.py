@@ -1,7 +1,5 @@
 """Reads the parts of a status that all kinds share: times and conditions. A damaged part only gets a warning."""
 
-from __future__ import annotations
-
 from collections.abc import Callable
 from datetime import UTC, datetime
 from functools import partial

@@ -4,8 +4,6 @@ A ReplicaSet owns a pod, and a Deployment owns the ReplicaSet; a person wrote on
 API server adds, such as uid and status, are dropped, because they do not describe the desired state.
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterable, Sequence
 
 from attrs import Factory

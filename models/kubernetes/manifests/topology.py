@@ -3,8 +3,6 @@
 Source: https://kind.sigs.k8s.io/docs/user/configuration/ and sigs.k8s.io/kind/pkg/apis/config/v1alpha4/types.go
 """
 
-from __future__ import annotations
-
 import re
 from collections.abc import Mapping, Sequence
 from ipaddress import ip_address

@@ -1,7 +1,5 @@
 """The updates of existing objects that the API server refuses, and those that the model does not support."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator, Mapping, Sequence
 from operator import attrgetter
 from typing import Any

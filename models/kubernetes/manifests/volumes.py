@@ -3,8 +3,6 @@
 Source: pkg/apis/core/v1/defaults.go (SetDefaults_Volume), pkg/apis/core/validation/validation.go (ValidateVolumes)
 """
 
-from __future__ import annotations
-
 from collections.abc import Collection
 
 from attrs import evolve

@@ -4,8 +4,6 @@ Source: https://kubernetes.io/docs/reference/kubernetes-api/extend-resources/val
 pkg/apis/admissionregistration/validation/validation.go
 """
 
-from __future__ import annotations
-
 from clusterproof.models.kubernetes.api import LabelSelector
 from clusterproof.models.kubernetes.api.admission import Namespace, Webhook, WebhookConfiguration, WebhookRule
 from clusterproof.models.kubernetes.manifests.errors import quoted

@@ -4,8 +4,6 @@ Source: https://kubernetes.io/docs/reference/kubernetes-api/workload-resources/d
 pkg/apis/apps/v1/defaults.go (SetDefaults_Deployment), pkg/apis/apps/validation/validation.go (ValidateDeploymentSpec)
 """
 
-from __future__ import annotations
-
 from collections.abc import Mapping
 
 from attrs import evolve

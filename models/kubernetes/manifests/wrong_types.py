@@ -3,8 +3,6 @@
 They never contain the value. A password is often misplaced or lacks its quotes, and workflows post these messages.
 """
 
-from __future__ import annotations
-
 import re
 
 from clusterproof.models.kubernetes.api.yaml_nodes import ListNode, MapNode, Node, ScalarNode

@@ -4,8 +4,6 @@ The rules are those of kubectl's Go library, not PyYAML's: `1e3` is a number, `y
 stay strings. Source: sigs.k8s.io/yaml, goyaml.v2/resolve.go
 """
 
-from __future__ import annotations
-
 import re
 from math import isinf
 

@@ -4,8 +4,6 @@ Source: go.yaml.in/yaml/v2/scannerc.go (yaml_parser_scan_to_next_token, yaml_par
 staging/src/k8s.io/apimachinery/pkg/util/yaml/decoder.go (YAMLOrJSONDecoder)
 """
 
-from __future__ import annotations
-
 import json
 import re
 from typing import Any

@@ -4,8 +4,6 @@ The trees are built from the parser's events. So depth and alias expansion can b
 object is ever constructed. Keys become strings, as in the JSON that kubectl sends.
 """
 
-from __future__ import annotations
-
 import sys
 from collections.abc import Callable, Iterator, Mapping
 from typing import Any

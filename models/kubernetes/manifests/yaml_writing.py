@@ -3,8 +3,6 @@
 They disagree about text without quotes: `8765e43` is a number in Go, and `12:30` is one in Python.
 """
 
-from __future__ import annotations
-
 import re
 from collections.abc import Iterator
 from typing import Any, Literal

@@ -1,7 +1,5 @@
 """Which states of a recovering cluster have the same future: those that exchange equal pods, workers or zones."""
 
-from __future__ import annotations
-
 import attrs
 
 from clusterproof.models.kubernetes.api.topology import HOSTNAME

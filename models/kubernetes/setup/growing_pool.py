@@ -1,7 +1,5 @@
 """A pool to which an autoscaler or a provider adds nodes: for which pods, and how many."""
 
-from __future__ import annotations
-
 from collections.abc import Collection, Mapping
 from math import inf
 from typing import NamedTuple

@@ -1,7 +1,5 @@
 """Uniform access to workloads of every kind."""
 
-from __future__ import annotations
-
 from collections.abc import Callable, Iterator
 from typing import Any
 

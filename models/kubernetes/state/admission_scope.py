@@ -1,7 +1,5 @@
 """The constant part of admission in a check."""
 
-from __future__ import annotations
-
 from collections.abc import Mapping
 from functools import cached_property
 

@@ -1,7 +1,5 @@
 """The admission part of a cluster's state: ResourceQuotas, and configurations of webhooks."""
 
-from __future__ import annotations
-
 from typing import NewType
 
 from clusterproof import Map, Serial, Timer, field, state

@@ -1,7 +1,5 @@
 """The constant part of a HorizontalPodAutoscaler in a check."""
 
-from __future__ import annotations
-
 from clusterproof.data_classes import frozen
 from clusterproof.models.kubernetes.api.autoscalers import HorizontalPodAutoscaler
 from clusterproof.models.kubernetes.decisions.autoscaler import SYNC_PERIOD_SECONDS, window_seconds

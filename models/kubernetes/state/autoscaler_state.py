@@ -1,7 +1,5 @@
 """The autoscaling part of a cluster's state: objects, the controller's memory, and the CPU demand."""
 
-from __future__ import annotations
-
 from typing import NewType
 
 from clusterproof import Map, Serial, Timer, field, state

@@ -1,7 +1,5 @@
 """The beginning of a run's clock."""
 
-from __future__ import annotations
-
 from datetime import UTC, datetime
 
 START = datetime(2026, 1, 1, tzinfo=UTC)

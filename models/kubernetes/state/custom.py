@@ -1,7 +1,5 @@
 """Custom objects, and the processes of their controllers."""
 
-from __future__ import annotations
-
 from clusterproof import Map, Serial, Timer, field, state
 from clusterproof.models.kubernetes.state.names import FieldPath
 

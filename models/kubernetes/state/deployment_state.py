@@ -1,7 +1,5 @@
 """Parts of a Deployment and its ReplicaSets that are stored only if a check needs them."""
 
-from __future__ import annotations
-
 from enum import Enum
 
 from clusterproof import HeldSerial, Timer, field, state

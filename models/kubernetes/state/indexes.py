@@ -3,8 +3,6 @@
 A check uses none of them. Tests compare each index with its absence.
 """
 
-from __future__ import annotations
-
 from collections.abc import Sequence
 from typing import Protocol
 

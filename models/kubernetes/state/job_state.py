@@ -1,7 +1,5 @@
 """The state of Jobs, and the controller's data about their pods."""
 
-from __future__ import annotations
-
 from enum import Enum
 
 from clusterproof import Serial, Timer, field, state

@@ -1,7 +1,5 @@
 """Missing keys of ConfigMaps and Secrets that prevent the containers of a pod from starting."""
 
-from __future__ import annotations
-
 from collections.abc import Iterable
 
 from clusterproof.models.kubernetes.api.other import KeyRef

@@ -1,7 +1,5 @@
 """The ids of the model: names of Kubernetes objects."""
 
-from __future__ import annotations
-
 from typing import NewType
 
 from clusterproof.docstrings import show_docstrings

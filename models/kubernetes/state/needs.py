@@ -1,7 +1,5 @@
 """The dependencies of pods, Services and quorums, and whether they are available."""
 
-from __future__ import annotations
-
 from enum import Enum
 
 from clusterproof.data_classes import frozen

@@ -1,7 +1,5 @@
 """The short table of nodes and pods as which a state prints."""
 
-from __future__ import annotations
-
 from collections.abc import Mapping
 
 from clusterproof import Table

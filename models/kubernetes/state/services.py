@@ -1,7 +1,5 @@
 """Services with their endpoints, ConfigMaps, and the rules of kube-proxy."""
 
-from __future__ import annotations
-
 from enum import Enum
 from functools import cached_property
 

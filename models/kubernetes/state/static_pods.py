@@ -3,8 +3,6 @@
 Source: https://kubernetes.io/docs/reference/setup-tools/kubeadm/implementation-details/
 """
 
-from __future__ import annotations
-
 from collections.abc import Mapping, Sequence
 
 from clusterproof.data_classes import frozen

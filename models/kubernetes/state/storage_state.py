@@ -1,7 +1,5 @@
 """The storage part of the state; empty if no volume restricts its pods."""
 
-from __future__ import annotations
-
 from clusterproof import Timer, field, state
 from clusterproof.models.kubernetes.state.names import NodeId, VolumeId
 

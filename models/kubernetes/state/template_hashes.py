@@ -1,7 +1,5 @@
 """The label by which controllers distinguish the pods of different templates, and the selectors with it."""
 
-from __future__ import annotations
-
 import attrs
 
 from clusterproof.models.kubernetes.api import Labels, LabelSelector

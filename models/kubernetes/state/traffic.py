@@ -1,7 +1,5 @@
 """The targets of proxies and load balancers. They may be out of date."""
 
-from __future__ import annotations
-
 from enum import Enum
 
 from clusterproof import HeldSerial, Table, Timer, field, state

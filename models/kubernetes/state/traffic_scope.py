@@ -1,7 +1,5 @@
 """The constant part of addresses, proxies and load balancers. It is empty unless delays are modelled."""
 
-from __future__ import annotations
-
 from collections.abc import Mapping
 
 from attrs import Factory

@@ -1,7 +1,5 @@
 """The actions that the user of a cluster may take during a check."""
 
-from __future__ import annotations
-
 from collections.abc import Mapping
 
 from attrs import Factory

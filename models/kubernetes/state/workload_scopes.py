@@ -1,7 +1,5 @@
 """The constant data of each kind of workload: its manifests, templates and possible pods."""
 
-from __future__ import annotations
-
 from collections.abc import Callable, Mapping
 from datetime import datetime
 from typing import Any, Literal

@@ -1,7 +1,5 @@
 """Workloads and disruption budgets in the API server."""
 
-from __future__ import annotations
-
 from clusterproof import Serial, field, state
 from clusterproof.models.kubernetes.state.names import ControllerRevisionId
 

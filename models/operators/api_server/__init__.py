@@ -11,8 +11,6 @@ worded differently. Of the CEL rules of a CRD, only `self == oldSelf` is evaluat
 pods get no service account or token. The four system namespaces exist but are empty, and there are no nodes.
 """
 
-from __future__ import annotations
-
 from clusterproof.models.kubernetes.api.rest.errors import NotModelledError
 from clusterproof.models.kubernetes.api.rest.kinds import CrdError, Kind
 from clusterproof.models.operators.api_server.messages import Fresh, Key, Objects, Request, Response, Stored

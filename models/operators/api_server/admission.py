@@ -3,8 +3,6 @@
 Source: plugin/pkg/admission, staging/src/k8s.io/apiserver/pkg/admission/plugin/namespace/lifecycle
 """
 
-from __future__ import annotations
-
 from clusterproof.models.kubernetes.api.quantity import parse_quantity
 from clusterproof.models.kubernetes.api.rest.errors import NotModelledError, forbidden, not_found
 from clusterproof.models.kubernetes.api.rest.kinds import Kind

@@ -4,8 +4,6 @@ They come from the garbage collector, the namespace controller, the protection o
 Source: pkg/controller/{garbagecollector,namespace,volume/pvcprotection}
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterator, Mapping
 
 from attrs import evolve

@@ -3,8 +3,6 @@
 Source: staging/src/k8s.io/apiserver/pkg/registry/generic/registry/store.go (Delete), pkg/registry/rest/delete.go
 """
 
-from __future__ import annotations
-
 from datetime import datetime, timedelta
 
 from clusterproof.models.kubernetes.api.rest import errors

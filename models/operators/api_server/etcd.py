@@ -1,7 +1,5 @@
 """Finds, stores and removes objects."""
 
-from __future__ import annotations
-
 from bisect import bisect_left
 
 from clusterproof.models.kubernetes.api.rest.values import Body, text_of

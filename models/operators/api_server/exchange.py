@@ -1,7 +1,5 @@
 """One request about a resource, with everything that its answer depends on."""
 
-from __future__ import annotations
-
 import json
 
 import yaml

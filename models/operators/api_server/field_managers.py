@@ -3,8 +3,6 @@
 Source: sigs.k8s.io/structured-merge-diff/merge/update.go, staging/src/k8s.io/apimachinery/pkg/util/managedfields
 """
 
-from __future__ import annotations
-
 import json
 from functools import lru_cache
 from typing import NamedTuple

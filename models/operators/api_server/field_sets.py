@@ -3,8 +3,6 @@
 Source: sigs.k8s.io/structured-merge-diff/typed
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 
 from clusterproof.models.kubernetes.api.rest.decoding import PYTHON_TYPES

@@ -1,7 +1,5 @@
 """Requests, responses and stored objects. All are tuples of strings, so that they can be part of a state."""
 
-from __future__ import annotations
-
 import json
 from typing import NamedTuple
 from urllib.parse import parse_qsl, unquote, urlsplit

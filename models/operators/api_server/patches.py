@@ -1,7 +1,5 @@
 """JSON patches and strategic merge patches. The patched value may be changed in place."""
 
-from __future__ import annotations
-
 from copy import deepcopy
 
 from clusterproof.models.kubernetes.api.rest.errors import NotModelledError, StatusError, bad_request

@@ -1,7 +1,5 @@
 """The API server as a function from stored objects and a request to new objects and a response."""
 
-from __future__ import annotations
-
 from collections.abc import Callable, Iterable
 
 from attrs import evolve

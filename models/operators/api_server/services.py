@@ -3,8 +3,6 @@
 Source: pkg/registry/core/service/storage (patchAllocatedValues, alloc.go), pkg/registry/core/service/strategy.go
 """
 
-from __future__ import annotations
-
 from itertools import count
 
 from clusterproof.models.kubernetes.api.rest.errors import NotModelledError, invalid, invalid_value

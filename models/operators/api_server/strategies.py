@@ -3,8 +3,6 @@
 Source: PrepareForCreate and PrepareForUpdate in the files strategy.go of pkg/registry
 """
 
-from __future__ import annotations
-
 from clusterproof.models.kubernetes.api.quantity import parse_quantity
 from clusterproof.models.kubernetes.api.rest.decoding import decoded
 from clusterproof.models.kubernetes.api.rest.defaulting import TEMPLATE_GENERATION, add_defaults

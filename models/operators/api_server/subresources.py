@@ -3,8 +3,6 @@
 Source: ScaleREST in pkg/registry/apps/*/storage, pkg/registry/core/pod/storage
 """
 
-from __future__ import annotations
-
 from attrs import evolve
 
 from clusterproof.models.kubernetes.api.rest import errors

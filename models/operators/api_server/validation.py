@@ -3,8 +3,6 @@
 Source: staging/src/k8s.io/apimachinery/pkg/api/validation/objectmeta.go, pkg/apis/*/validation
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 from functools import lru_cache
 

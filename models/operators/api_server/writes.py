@@ -3,8 +3,6 @@
 Source: staging/src/k8s.io/apiserver/pkg/endpoints/handlers, pkg/registry/generic/registry/store.go, pkg/registry/rest
 """
 
-from __future__ import annotations
-
 from attrs import evolve
 
 from clusterproof.models.kubernetes.api.rest import errors

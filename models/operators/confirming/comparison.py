@@ -4,8 +4,6 @@ The two servers invent different uids, versions, names and addresses. Each value
 one when it first appears in an object, and is translated in everything that is sent or compared later.
 """
 
-from __future__ import annotations
-
 import json
 import re
 from collections.abc import Callable, Iterator

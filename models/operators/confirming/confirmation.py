@@ -5,8 +5,6 @@ requests in the same order, the operator does the same with it. Reads of a cache
 compared in earlier steps. The requests of the garbage collector and of workloads are sent like the others.
 """
 
-from __future__ import annotations
-
 import tempfile
 from collections.abc import Sequence
 from pathlib import Path

@@ -1,7 +1,5 @@
 """Starts etcd and kube-apiserver on 127.0.0.1, with data and credentials of their own."""
 
-from __future__ import annotations
-
 import http.client
 import json
 import secrets

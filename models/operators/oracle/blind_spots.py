@@ -1,7 +1,5 @@
 """Records the differences that comparisons have excused, so that a proof can name what it does not cover."""
 
-from __future__ import annotations
-
 from collections.abc import Iterable, Iterator
 from typing import Any
 

@@ -1,7 +1,5 @@
 """Normalises the objects and services of a world for comparison, by removing their bookkeeping."""
 
-from __future__ import annotations
-
 import ast
 import base64
 import re

@@ -1,7 +1,5 @@
 """Finds out whether a fault-free run is endless only because the operator counts, in a status or in its memory."""
 
-from __future__ import annotations
-
 import json
 from itertools import pairwise
 

@@ -1,7 +1,5 @@
 """Finds the calls of undescribed services that every fault-free run sends after each step of the user."""
 
-from __future__ import annotations
-
 import re
 from collections import Counter
 from collections.abc import Iterator, Sequence

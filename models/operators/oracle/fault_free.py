@@ -1,7 +1,5 @@
 """Runs without faults, in which the user waits for the operator. They define the expected end of every run."""
 
-from __future__ import annotations
-
 import ast
 from collections.abc import Callable, Iterator, Sequence
 from itertools import pairwise

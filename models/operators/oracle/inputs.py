@@ -1,7 +1,5 @@
 """Writes the manifest of an object that the operator needs, with the keys that its code takes from it."""
 
-from __future__ import annotations
-
 import ast
 import linecache
 import re

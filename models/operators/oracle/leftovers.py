@@ -1,7 +1,5 @@
 """Finds what deleted objects leave behind: all that exists only because of them, and was made for no living object."""
 
-from __future__ import annotations
-
 import json
 import re
 from collections import Counter

@@ -1,7 +1,5 @@
 """Finds the deletions that the reference run does not make after the same step of the user."""
 
-from __future__ import annotations
-
 from functools import cached_property
 
 from clusterproof.data_classes import define

@@ -1,7 +1,5 @@
 """Finds the step of a counterexample from which on it goes wrong. That is often long before a property can tell."""
 
-from __future__ import annotations
-
 from collections.abc import Callable, Sequence
 
 from clusterproof.deadlines import Overdue

@@ -4,8 +4,6 @@ Passwords, uids, generated names and times differ from run to run. The first sam
 with other random numbers and ids, and an optional last one ran at another time.
 """
 
-from __future__ import annotations
-
 import json
 from collections.abc import Iterator, Sequence
 from typing import Any, NamedTuple

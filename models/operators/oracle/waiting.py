@@ -1,7 +1,5 @@
 """Finds out whether a failing task only misses something that the scenario lacks, and says what to write."""
 
-from __future__ import annotations
-
 import json
 import re
 from collections.abc import Collection, Iterator, Sequence

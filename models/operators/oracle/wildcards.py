@@ -1,7 +1,5 @@
 """Finds the parts of a text that differ between equivalent runs, such as the user and the password in a URL."""
 
-from __future__ import annotations
-
 import re
 from collections.abc import Sequence
 from itertools import pairwise, takewhile

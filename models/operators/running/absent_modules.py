@@ -1,7 +1,5 @@
 """Stands in for a library that is not installed, if `outside` calls it "anything"."""
 
-from __future__ import annotations
-
 import sys
 from collections.abc import Collection, Generator
 from contextlib import contextmanager

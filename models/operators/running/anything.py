@@ -1,7 +1,5 @@
 """The answer of a stand-in that the scenario does not describe: it has whatever the operator takes from it."""
 
-from __future__ import annotations
-
 import base64
 import json
 import sys

@@ -1,7 +1,5 @@
 """Replaces `functools.cache`, so that cached values are part of the state and a crash clears them."""
 
-from __future__ import annotations
-
 from collections.abc import Callable
 from functools import wraps
 from typing import Any

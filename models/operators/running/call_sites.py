@@ -1,7 +1,5 @@
 """Reads from an operator's source what a running line does with the result of its call."""
 
-from __future__ import annotations
-
 import ast
 import dis
 import linecache

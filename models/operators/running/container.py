@@ -1,7 +1,5 @@
 """The files and environment variables of the operator's container, and what to write if the scenario lacks some."""
 
-from __future__ import annotations
-
 import atexit
 import os
 import re

@@ -1,7 +1,5 @@
 """Lets running code read the files and variables of its container, and records those that it misses."""
 
-from __future__ import annotations
-
 import builtins
 import io
 import os

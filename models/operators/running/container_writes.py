@@ -4,8 +4,6 @@ The guard is an audit hook. It cannot see a library that writes from C, `os.mkfi
 `dir_fd`, or a file that was opened before the check. The scenario and its invariants run outside it.
 """
 
-from __future__ import annotations
-
 import os
 import shutil
 import sys

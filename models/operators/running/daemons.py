@@ -4,8 +4,6 @@ A function cannot be copied while it runs. So its earlier rounds are replayed, a
 global variables and time. The state holds only the point that it has reached. A loop comes back to such a point.
 """
 
-from __future__ import annotations
-
 import asyncio
 import dis
 from collections.abc import Callable, Iterator, Mapping, Sequence

@@ -1,7 +1,5 @@
 """Decides the tests that an operator makes on an invented answer. Each test has one result in all runs of a check."""
 
-from __future__ import annotations
-
 from collections.abc import Sequence
 from typing import Literal, NamedTuple
 

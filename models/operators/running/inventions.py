@@ -1,7 +1,5 @@
 """Follows the answers that the checker invents, so that an error which they may have caused is never a finding."""
 
-from __future__ import annotations
-
 import re
 import sys
 from collections import Counter

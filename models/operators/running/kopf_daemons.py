@@ -1,8 +1,6 @@
 # pyright: basic, reportAttributeAccessIssue=false
 """What kopf does around the sleeps of a daemon: it updates the object, shares the memo, and asks the daemon to stop."""
 
-from __future__ import annotations
-
 import asyncio
 import copy
 import inspect

@@ -5,8 +5,6 @@ Only kopf's watching, its sleeping and the times in its progress records are rep
 kopf, so only some of its versions are accepted.
 """
 
-from __future__ import annotations
-
 import asyncio
 import copy
 import inspect

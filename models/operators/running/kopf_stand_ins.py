@@ -1,8 +1,6 @@
 # pyright: basic, reportArgumentType=false, reportIncompatibleMethodOverride=false
 """Stand-ins for kopf's HTTP session, and for its progress storage, whose records would differ with every retry."""
 
-from __future__ import annotations
-
 from collections.abc import Callable, Mapping
 from datetime import UTC, datetime, timedelta
 from typing import Any

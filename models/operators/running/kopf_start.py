@@ -1,8 +1,6 @@
 # pyright: basic
 """Runs the code with which an operator starts kopf itself, up to the call of `kopf.run` or `kopf.operator`."""
 
-from __future__ import annotations
-
 import ast
 import importlib
 import inspect

@@ -1,7 +1,5 @@
 """The versions of kopf that the model can run. It uses private names of kopf, so it refuses other versions."""
 
-from __future__ import annotations
-
 import importlib.metadata
 import re
 

@@ -1,7 +1,5 @@
 """Makes functions of libraries fit for replays: slow ones remember their answers, and keys come from the sandbox."""
 
-from __future__ import annotations
-
 import asyncio
 import atexit
 import concurrent.futures

@@ -1,7 +1,5 @@
 """Imports the code of an operator, and tells its modules from libraries."""
 
-from __future__ import annotations
-
 import asyncio
 import dis
 import importlib

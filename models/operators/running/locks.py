@@ -1,7 +1,5 @@
 """Watches the locks and semaphores of a run, so that the model knows which other runs have to wait."""
 
-from __future__ import annotations
-
 import asyncio
 import threading
 from collections.abc import Callable

@@ -1,7 +1,5 @@
 """Drops the logs of running code, and keeps the exceptions that they report."""
 
-from __future__ import annotations
-
 import logging
 import sys
 from traceback import walk_stack

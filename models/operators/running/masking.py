@@ -1,7 +1,5 @@
 """Keeps the values of the scenario's Secrets out of the output, wherever the operator has copied them."""
 
-from __future__ import annotations
-
 import base64
 import json
 from collections.abc import Iterable, Iterator

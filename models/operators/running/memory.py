@@ -4,8 +4,6 @@ After the import, every container that the operator's modules can reach is recor
 process is a pickle of the containers that differ from this snapshot. It is restored in place, so aliases stay aliases.
 """
 
-from __future__ import annotations
-
 import enum
 import gc
 import inspect

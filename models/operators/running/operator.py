@@ -1,7 +1,5 @@
 """The interface that reconcile functions and kopf handlers offer to the model."""
 
-from __future__ import annotations
-
 from collections.abc import Sequence
 from pathlib import Path
 from traceback import walk_tb

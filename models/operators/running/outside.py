@@ -1,7 +1,5 @@
 """Services outside the cluster: small classes of the user whose fields are part of the state."""
 
-from __future__ import annotations
-
 import ast
 import copy
 import inspect

@@ -1,7 +1,5 @@
 """A client for reconcile functions on plain dicts, for a sketch or a port from another language."""
 
-from __future__ import annotations
-
 import json
 from collections.abc import Callable, Mapping
 from urllib.parse import urlencode

@@ -1,7 +1,5 @@
 """Answers the programs that an operator starts with the stand-ins of the scenario. No program really runs."""
 
-from __future__ import annotations
-
 import asyncio
 import io
 import os

@@ -1,7 +1,5 @@
 """Lets the models of pydantic accept invented answers, which have every field and every type."""
 
-from __future__ import annotations
-
 from collections.abc import Callable, Mapping
 from functools import wraps
 from typing import Any

@@ -1,7 +1,5 @@
 """An operator that is one function, which a work queue calls as controller-runtime does."""
 
-from __future__ import annotations
-
 import inspect
 import json
 from collections.abc import Callable, Mapping, Sequence

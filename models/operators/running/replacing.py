@@ -1,7 +1,5 @@
 """Reads the argument `outside`, and puts its stand-ins in the places that they name."""
 
-from __future__ import annotations
-
 import importlib.util
 import inspect
 import pkgutil

@@ -1,7 +1,5 @@
 """Finds the next call of an operator by deterministic replay: it runs the code again with the recorded replies."""
 
-from __future__ import annotations
-
 import importlib
 import json
 import sys

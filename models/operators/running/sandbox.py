@@ -1,7 +1,5 @@
 """Gives running code a deterministic clock and random numbers, and keeps it from starting threads and programs."""
 
-from __future__ import annotations
-
 import asyncio
 import contextvars
 import gc

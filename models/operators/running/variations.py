@@ -4,8 +4,6 @@ The search tries only one order of resourceVersions and one outcome of each rand
 code bases no decision on them.
 """
 
-from __future__ import annotations
-
 import re
 from collections.abc import Sequence
 

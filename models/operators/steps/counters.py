@@ -1,7 +1,5 @@
 """Finds the fields that periodic work changes without end, such as counters, and holds ignored ones constant."""
 
-from __future__ import annotations
-
 import json
 from collections.abc import Collection, Iterator, Sequence
 from contextlib import suppress

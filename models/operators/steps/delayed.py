@@ -1,7 +1,5 @@
 """Keeps the retries, timers and daemons of an object, and whether their next run can have an effect."""
 
-from __future__ import annotations
-
 import json
 
 from clusterproof.models.operators.api_server import Key

@@ -3,8 +3,6 @@
 Nothing is known about such a service, but a call that a fault-free run sends to it should arrive at least once.
 """
 
-from __future__ import annotations
-
 import re
 from collections.abc import Iterable
 

@@ -1,7 +1,5 @@
 """The faults of the operator's process. Lost requests and replies are in `reconciling.call`."""
 
-from __future__ import annotations
-
 from clusterproof.errors import SpecError
 from clusterproof.models.operators.api_server import Objects
 from clusterproof.models.operators.model import Model

@@ -1,7 +1,5 @@
 """Gives an invented value the type that the API server wants, because the text in its place is only a guess."""
 
-from __future__ import annotations
-
 import json
 from collections.abc import Iterator
 from typing import Any

@@ -1,7 +1,5 @@
 """Records when the operator deletes an object, or destroys the data of a Secret."""
 
-from __future__ import annotations
-
 from collections.abc import Callable
 
 from clusterproof.models.operators.api_server import Stored

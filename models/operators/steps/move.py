@@ -1,7 +1,5 @@
 """A possible step, with the data for its line in a trace."""
 
-from __future__ import annotations
-
 from typing import Literal, NamedTuple
 
 from clusterproof.models.operators.api_server import Request, Response

@@ -5,8 +5,6 @@ execution can be reordered until such a step comes just before a call or a step 
 the operator has nothing to do. It then has the same calls, the same replies and the same end.
 """
 
-from __future__ import annotations
-
 from collections.abc import Callable, Collection, Iterator
 from contextlib import suppress
 from fnmatch import fnmatchcase

@@ -1,7 +1,5 @@
 """The operator's steps: it begins a task, and makes one call after the other."""
 
-from __future__ import annotations
-
 import json
 import zlib
 

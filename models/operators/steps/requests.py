@@ -4,8 +4,6 @@ Ids are hashes: a uid of the object's name, a resourceVersion of its content. So
 no difference. If the world still contains an id, a counter is added to the hash to get a new one.
 """
 
-from __future__ import annotations
-
 import hashlib
 import json
 import re

@@ -1,7 +1,5 @@
 """The receivers of intercepted requests, and the patching of library functions."""
 
-from __future__ import annotations
-
 import inspect
 import re
 from collections.abc import Awaitable, Callable, Generator, Mapping

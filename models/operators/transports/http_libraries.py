@@ -4,8 +4,6 @@ The official client, pykube and requests use urllib3. lightkube and kr8s use htt
 kubernetes_asyncio use aiohttp. The libraries are optional, so their objects have no types here.
 """
 
-from __future__ import annotations
-
 import io
 import json
 import ssl

@@ -1,7 +1,5 @@
 """Switches the interception on and off, and patches each library as soon as it is imported."""
 
-from __future__ import annotations
-
 import os
 import socket
 import sys

@@ -1,7 +1,5 @@
 """Replaces the loading of credentials in the clients of Kubernetes, so that no real kubeconfig is read."""
 
-from __future__ import annotations
-
 import asyncio
 import os
 from collections.abc import Callable, Coroutine

@@ -1,7 +1,5 @@
 """Refuses connections that do not go through a library for HTTP."""
 
-from __future__ import annotations
-
 from collections.abc import Callable
 from typing import Any, NoReturn
 

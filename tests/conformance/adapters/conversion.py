@@ -1,7 +1,5 @@
 """Translations from the notation of the conformance data to the model's values, shared by the adapters."""
 
-from __future__ import annotations
-
 import re
 from collections.abc import Callable, Mapping
 from typing import Any, NoReturn

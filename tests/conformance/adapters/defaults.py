@@ -5,8 +5,6 @@ selector and a container. The manifest reader reads this object, which is then w
 these additions are removed, and fields of pods that the model does not read are not compared.
 """
 
-from __future__ import annotations
-
 from collections.abc import Mapping
 from typing import Any
 

@@ -1,7 +1,5 @@
 """Rows of the Deployment controller's tables."""
 
-from __future__ import annotations
-
 from collections.abc import Mapping
 from datetime import datetime
 from typing import Any

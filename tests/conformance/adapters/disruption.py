@@ -1,7 +1,5 @@
 """Rows of the disruption controller's tables."""
 
-from __future__ import annotations
-
 from typing import Any
 
 from clusterproof.models.kubernetes.decisions import disruption

@@ -1,7 +1,5 @@
 """Rows of the eviction subresource's tables, with the handler's loop around the decision."""
 
-from __future__ import annotations
-
 from collections.abc import Sequence
 
 from attrs import evolve, frozen

@@ -1,7 +1,5 @@
 """The garbage collector: decisions about one object."""
 
-from __future__ import annotations
-
 from collections.abc import Mapping, Sequence
 from typing import Any
 

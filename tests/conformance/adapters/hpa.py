@@ -1,7 +1,5 @@
 """Rows of the HorizontalPodAutoscaler's tables."""
 
-from __future__ import annotations
-
 from collections.abc import Iterable, Mapping
 from decimal import Decimal
 from typing import Any

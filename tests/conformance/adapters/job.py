@@ -1,7 +1,5 @@
 """Rows of the Job controller's tables."""
 
-from __future__ import annotations
-
 import re
 from collections.abc import Mapping, Sequence
 from typing import Any

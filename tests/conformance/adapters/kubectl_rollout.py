@@ -1,7 +1,5 @@
 """Rows of the status viewers of `kubectl rollout status`; the workload is always named foo."""
 
-from __future__ import annotations
-
 from clusterproof.models.kubernetes.kubectl.client import rollout
 from clusterproof.models.kubernetes.kubectl.client.rollout import RolloutStatus
 

@@ -1,7 +1,5 @@
 """Rows of the kubelet's tables, and of the API server's pod strategy."""
 
-from __future__ import annotations
-
 import re
 from collections.abc import Mapping
 from typing import Any

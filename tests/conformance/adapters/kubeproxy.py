@@ -1,7 +1,5 @@
 """Rows of kube-proxy's tables."""
 
-from __future__ import annotations
-
 from ipaddress import ip_address, ip_network
 
 from attrs import frozen

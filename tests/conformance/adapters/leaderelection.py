@@ -1,7 +1,5 @@
 """Leader election: rows have the Lease, the time at which the candidate saw it, and the holder afterwards."""
 
-from __future__ import annotations
-
 from collections.abc import Mapping
 from typing import Any
 

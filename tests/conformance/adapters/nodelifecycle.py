@@ -1,7 +1,5 @@
 """The node lifecycle controller: the state of a zone, and the nodes that count for it."""
 
-from __future__ import annotations
-
 from collections.abc import Mapping, Sequence
 from typing import Any
 

@@ -1,7 +1,5 @@
 """The pod garbage collector: which pods it deletes, and which it first marks as Failed."""
 
-from __future__ import annotations
-
 from collections.abc import Iterable, Mapping
 from typing import Any
 

@@ -5,8 +5,6 @@ values, `lastTerminationState` becomes `lastState`, and an empty list of contain
 status. Layouts are those of the release that the tables come from.
 """
 
-from __future__ import annotations
-
 import re
 from collections.abc import Mapping
 from datetime import UTC, datetime, timedelta

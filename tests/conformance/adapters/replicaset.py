@@ -1,7 +1,5 @@
 """Rows of the ReplicaSet controller's tables."""
 
-from __future__ import annotations
-
 from support.kubernetes import upstream_callers
 
 from clusterproof.models.kubernetes.decisions import replicaset

@@ -1,7 +1,5 @@
 """The scheduler's filters: rows have pods and nodes in API shape, and expect a status code or reasons."""
 
-from __future__ import annotations
-
 from collections.abc import Mapping, Sequence
 from decimal import Decimal
 from typing import Any

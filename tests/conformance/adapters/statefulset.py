@@ -1,7 +1,5 @@
 """Rows of the StatefulSet controller's tables."""
 
-from __future__ import annotations
-
 from collections.abc import Mapping
 from typing import Any
 

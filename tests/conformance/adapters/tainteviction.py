@@ -1,7 +1,5 @@
 """The taint eviction controller: rows have a sequence of changes of pods, nodes and taints, and the deleted pods."""
 
-from __future__ import annotations
-
 from collections.abc import Mapping, Sequence
 from typing import Any
 

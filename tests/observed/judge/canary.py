@@ -1,7 +1,5 @@
 """Tells a slow control plane from one that has nothing left to do."""
 
-from __future__ import annotations
-
 import secrets
 import threading
 

@@ -1,7 +1,5 @@
 """Turns the outcomes of plays into a label for each cell, and says which answers a label forbids."""
 
-from __future__ import annotations
-
 from collections.abc import Iterable, Iterator
 from enum import StrEnum
 from pathlib import Path

@@ -1,7 +1,5 @@
 """The settings that a draw gives to a workload, as the values of a chart would."""
 
-from __future__ import annotations
-
 from random import Random
 
 from attrs import frozen

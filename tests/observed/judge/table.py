@@ -1,7 +1,5 @@
 """Sets the verdicts and the fixes of `check` against what Kubernetes did."""
 
-from __future__ import annotations
-
 from collections import Counter
 from collections.abc import Iterator
 

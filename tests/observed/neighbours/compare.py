@@ -9,8 +9,6 @@ For the drill's changes, add `--write-fixes`, build the result with kustomize, a
 The exit code is 1 if a cell is worse in reality.
 """
 
-from __future__ import annotations
-
 import argparse
 import json
 import math

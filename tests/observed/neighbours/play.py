@@ -4,8 +4,6 @@ It needs what `record.py` needs, and takes about a quarter of an hour. `compare.
 Each workload has a Service and a label `app` of its own name.
 """
 
-from __future__ import annotations
-
 import argparse
 import json
 import signal

@@ -1,7 +1,5 @@
 """Plays one event of a drill on a real control plane, on a copy of the workers and applications of its own."""
 
-from __future__ import annotations
-
 import time
 from collections.abc import Callable
 

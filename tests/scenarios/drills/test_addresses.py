@@ -1,7 +1,5 @@
 """Addresses in a drill: their rows, their findings, the preStop pause, and the settings for delays."""
 
-from __future__ import annotations
-
 import shutil
 from typing import Any
 

@@ -1,7 +1,5 @@
 """The drill takes the events and settings that `check` does, and means the same by them."""
 
-from __future__ import annotations
-
 import pytest
 from support.kubernetes.builder import app, as_text, claim, mounts, webhook
 from support.kubernetes.drills import drill_cells

@@ -1,7 +1,5 @@
 """When the conditional events are played and shown, and what they make of the nodes' labels and the manifests."""
 
-from __future__ import annotations
-
 import pytest
 from support.kubernetes.builder import app, budget, pause, postgres
 from support.kubernetes.drills import drill, drill_cells, workers

@@ -1,7 +1,5 @@
 """A drill leaves out work that changes no answer."""
 
-from __future__ import annotations
-
 import json
 from pathlib import Path
 

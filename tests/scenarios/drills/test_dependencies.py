@@ -1,7 +1,5 @@
 """What a drill makes of workloads that need each other: cells, exit codes and stories."""
 
-from __future__ import annotations
-
 from typing import Any
 
 import pytest

@@ -1,7 +1,5 @@
 """The fixes that a drill proposes, the questions that it asks first, and what it does not propose."""
 
-from __future__ import annotations
-
 import shutil
 from functools import cache
 from math import inf

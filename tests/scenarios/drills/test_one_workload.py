@@ -1,7 +1,5 @@
 """`clusterproof drill` on one workload: its outages, what ends them, and the options of the command."""
 
-from __future__ import annotations
-
 from typing import Any
 
 import pytest

@@ -1,7 +1,5 @@
 """The pictures with which the page of a drill tells the story of an outage."""
 
-from __future__ import annotations
-
 from typing import Any
 
 import pytest

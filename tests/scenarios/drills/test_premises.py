@@ -1,7 +1,5 @@
 """A sentence that rests on an assumption of the drill says so, and names tell objects apart."""
 
-from __future__ import annotations
-
 import re
 from itertools import chain
 from typing import Any

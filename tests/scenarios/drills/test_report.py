@@ -1,7 +1,5 @@
 """The default report of a drill fits one screen, begins with what matters most, and has named rules."""
 
-from __future__ import annotations
-
 import json
 import re
 

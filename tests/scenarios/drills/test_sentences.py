@@ -1,7 +1,5 @@
 """A sentence of the first screen is about the object, the event and the trial that it names."""
 
-from __future__ import annotations
-
 import re
 from typing import Any
 

@@ -1,7 +1,5 @@
 """What a drill makes of volumes, quorums, operators, annotations and limits."""
 
-from __future__ import annotations
-
 from typing import Any
 
 import pytest

@@ -3,8 +3,6 @@
 Wait for a condition, with Playwright's locators or `settled`, and never for a time: the machine may be busy.
 """
 
-from __future__ import annotations
-
 import re
 import shutil
 import subprocess

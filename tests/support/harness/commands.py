@@ -1,7 +1,5 @@
 """Runs a command of clusterproof in the process of the test, and reads what it has printed and written."""
 
-from __future__ import annotations
-
 import io
 import json
 import logging

@@ -3,8 +3,6 @@
 The list decides only when a test runs. A new or renamed test is not in it, and so runs in `.ci/run quick`, too.
 """
 
-from __future__ import annotations
-
 import os
 from collections import Counter
 from collections.abc import Generator, Mapping

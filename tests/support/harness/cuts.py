@@ -1,7 +1,5 @@
 """Lets the learned engine cut the functions of small systems into statements."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 from contextlib import contextmanager
 from unittest import mock

@@ -5,8 +5,6 @@ and `thorough` add further cases from TEST_SEED. Because they keep the fixed qua
 it. A test with many listed cases may also leave some of them to these two profiles.
 """
 
-from __future__ import annotations
-
 import os
 from collections.abc import Callable, Iterable
 from math import ceil

@@ -1,7 +1,5 @@
 """Evidence for results that a test makes up."""
 
-from __future__ import annotations
-
 from clusterproof.checker.results.evidence import Evidence, Kind, Source
 from clusterproof.checker.results.verdict import Verdict
 

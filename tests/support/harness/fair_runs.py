@@ -1,7 +1,5 @@
 """Fair runs by definition: checks a liveness counterexample with only the edges of a graph."""
 
-from __future__ import annotations
-
 from collections.abc import Mapping, Sequence
 
 from clusterproof.checker.search.graphs.liveness import FairLoop

@@ -1,7 +1,5 @@
 """Lets searches run out of memory all the time, so that everything they find goes to temporary files."""
 
-from __future__ import annotations
-
 import itertools
 from collections.abc import Iterator
 from contextlib import ExitStack, contextmanager

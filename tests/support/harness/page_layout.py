@@ -1,7 +1,5 @@
 """Measures a page in a browser: what fits, what is in view, and where the focus is."""
 
-from __future__ import annotations
-
 from typing import TYPE_CHECKING
 
 from support.harness.browser import settled

@@ -1,7 +1,5 @@
 """Reads the data of a page, and compares it with the screen of the same run."""
 
-from __future__ import annotations
-
 import json
 import re
 from pathlib import Path

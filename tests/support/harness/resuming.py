@@ -4,8 +4,6 @@ The disk changes only when a file is replaced or removed. A process that is kill
 files as at the last of these moments, so testing all of these moments covers every time.
 """
 
-from __future__ import annotations
-
 import itertools
 import json
 from collections.abc import Callable, Iterator

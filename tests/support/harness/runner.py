@@ -1,7 +1,5 @@
 """Runs the script of a workflow's step as a runner of GitHub does."""
 
-from __future__ import annotations
-
 import os
 import subprocess
 import sys

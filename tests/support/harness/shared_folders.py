@@ -4,8 +4,6 @@ Most of these tests have a case for each file. Without the folder, those cases a
 skipped tests does not show them. So the summary of a run names each missing folder.
 """
 
-from __future__ import annotations
-
 from pathlib import Path
 
 import pytest

@@ -3,8 +3,6 @@
 So that a missing program is named once, all its tests give the same reason: "needs helm on the PATH".
 """
 
-from __future__ import annotations
-
 from collections import Counter
 
 import pytest

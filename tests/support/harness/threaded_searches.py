@@ -1,7 +1,5 @@
 """Runs the learned engine with some number of threads, and records everything that its searches have found."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 from contextlib import ExitStack, contextmanager
 from typing import Any

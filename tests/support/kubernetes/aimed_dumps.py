@@ -3,8 +3,6 @@
 Each had a wrong answer although the counting was right. The answers are model-labelled.
 """
 
-from __future__ import annotations
-
 from support.kubernetes import builder, dumps
 from support.kubernetes.aimed_inputs import (
     API,

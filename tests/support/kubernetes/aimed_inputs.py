@@ -3,8 +3,6 @@
 The answers are model-labelled. For a dump, they are meant from its own placement.
 """
 
-from __future__ import annotations
-
 from pathlib import Path
 
 from attrs import frozen

@@ -1,7 +1,5 @@
 """Builds manifests for tests: each function returns one object, and `as_text` makes a file of them."""
 
-from __future__ import annotations
-
 import json
 from collections.abc import Mapping
 from typing import Any

@@ -1,7 +1,5 @@
 """The workload of the tests of `drill --from`."""
 
-from __future__ import annotations
-
 from typing import Any
 
 from support.kubernetes import builder

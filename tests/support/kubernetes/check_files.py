@@ -1,7 +1,5 @@
 """A small project with check files, shared by the tests: manifests, and a check file of ten lines."""
 
-from __future__ import annotations
-
 from pathlib import Path
 
 DEPLOYMENT = """\

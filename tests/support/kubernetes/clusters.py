@@ -3,8 +3,6 @@
 Their manifests come from `builder`, with fixed names and without probes, which would add states.
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterable, Mapping, Sequence
 from typing import Any
 

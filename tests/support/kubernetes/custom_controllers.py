@@ -1,7 +1,5 @@
 """Small systems with a custom controller: Otofu, which creates pods, with any reconcile function."""
 
-from __future__ import annotations
-
 from collections.abc import Callable, Mapping, Sequence
 from pathlib import Path
 from typing import Any

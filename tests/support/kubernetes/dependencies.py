@@ -1,7 +1,5 @@
 """Checks of workloads that need each other."""
 
-from __future__ import annotations
-
 from typing import Any
 
 from support.kubernetes.clusters import manifests, topology

@@ -1,7 +1,5 @@
 """Runs `clusterproof drill` on a few objects, and reads its screen and its JSON."""
 
-from __future__ import annotations
-
 import json
 import re
 import shlex

@@ -1,7 +1,5 @@
 """Objects as a running cluster prints them, with their status, and drills of them."""
 
-from __future__ import annotations
-
 import json
 from base64 import b64encode
 from datetime import UTC, datetime, timedelta

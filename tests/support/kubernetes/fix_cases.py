@@ -1,7 +1,5 @@
 """For each kind of fix, manifests that it helps and manifests that it does not, with the events and the workers."""
 
-from __future__ import annotations
-
 from typing import Any
 
 from support.kubernetes.builder import (

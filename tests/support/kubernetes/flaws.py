@@ -3,8 +3,6 @@
 The flawed workload is always the Deployment `web`.
 """
 
-from __future__ import annotations
-
 from typing import Any, NamedTuple
 
 from support.kubernetes.builder import (

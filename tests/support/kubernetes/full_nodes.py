@@ -1,7 +1,5 @@
 """Tiny clusters whose nodes are nearly full, and a check of them."""
 
-from __future__ import annotations
-
 from collections.abc import Iterable
 from typing import Any
 

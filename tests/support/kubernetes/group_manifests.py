@@ -1,7 +1,5 @@
 """Manifests of several workloads, for tests of the independent groups in a cluster."""
 
-from __future__ import annotations
-
 from support.kubernetes import builder
 
 _MAIN = {"name": "main", "image": "main", **builder.NO_PROBE}

@@ -1,7 +1,5 @@
 """The notes of one rule of the drill, without a simulation."""
 
-from __future__ import annotations
-
 from support.kubernetes.builder import Object, as_text
 
 from clusterproof.checker.k8s.drill.planning import planned_drill

@@ -1,7 +1,5 @@
 """Objects that only the validation by the schema tells apart. A real API server judges them, too."""
 
-from __future__ import annotations
-
 from support.kubernetes.builder import Object, claim, flow, ingress, thing, webhook, workload
 
 RBAC = "rbac.authorization.k8s.io/v1"

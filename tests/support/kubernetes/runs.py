@@ -1,7 +1,5 @@
 """States of small clusters at a point in time, reached step by step, for tests of what kubectl shows."""
 
-from __future__ import annotations
-
 from typing import Any
 
 from attrs import define, field

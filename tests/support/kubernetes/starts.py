@@ -1,7 +1,5 @@
 """Manifests that the API server accepts, although it refuses their pods; each with a version that works."""
 
-from __future__ import annotations
-
 from collections.abc import Callable
 
 from support.kubernetes.builder import Object, limit_range, ports, thing, workload

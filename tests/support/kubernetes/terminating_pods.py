@@ -1,7 +1,5 @@
 """Clusters in which pods are deleted, and the states in which they rest, with and without letting pods stop last."""
 
-from __future__ import annotations
-
 import random
 import re
 from collections import Counter

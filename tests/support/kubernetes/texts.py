@@ -1,7 +1,5 @@
 """Manifests from texts that are in no file."""
 
-from __future__ import annotations
-
 from collections.abc import Iterable
 
 from clusterproof.models.kubernetes.api import Manifests

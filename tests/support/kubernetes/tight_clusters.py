@@ -3,8 +3,6 @@
 Sizes are CPU in millicores, unless an argument says otherwise.
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterator, Sequence
 from pathlib import Path
 from typing import Any

@@ -3,8 +3,6 @@
 Upstream's tests are written against these callers, so tests reach the model's decisions through them.
 """
 
-from __future__ import annotations
-
 from collections.abc import Callable, Hashable, Iterable, Mapping, Sequence
 from functools import cmp_to_key
 

@@ -1,7 +1,5 @@
 """Workloads with label keys, pod-level resources and mounts, with what Kubernetes 1.34 does with each."""
 
-from __future__ import annotations
-
 from support.kubernetes.builder import Object, limit_range, read, workload
 
 from clusterproof.models.kubernetes.decisions.admission.pod_creation import create_pod

@@ -1,7 +1,5 @@
 """Small systems that together use every action and every fault of the Kubernetes model."""
 
-from __future__ import annotations
-
 from collections.abc import Callable, Mapping
 from typing import Any
 

@@ -1,7 +1,5 @@
 """Sequences of requests to an API server, as Hypothesis draws them, and what a server answers to them."""
 
-from __future__ import annotations
-
 import json
 import re
 from collections.abc import Callable, Iterator

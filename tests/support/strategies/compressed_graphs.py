@@ -1,7 +1,5 @@
 """Compressed graphs for tests: built from a few steps, drawn by Hypothesis, or large and random."""
 
-from __future__ import annotations
-
 import random
 from collections.abc import Iterable, Mapping, Sequence
 

@@ -1,7 +1,5 @@
 """Hypothesis strategies shared by the tests: random graphs, fairness and sets of states."""
 
-from __future__ import annotations
-
 from collections.abc import Iterable, Mapping
 
 from hypothesis import strategies as st

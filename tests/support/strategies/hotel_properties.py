@@ -1,7 +1,5 @@
 """Properties of every kind for the hotels of `symmetric_systems`, about all ids or about single ones."""
 
-from __future__ import annotations
-
 from typing import Any
 
 from support.strategies.symmetric_systems import Guest, Room

@@ -3,8 +3,6 @@
 An edit is a triple of numbers (what, where, with what), so that Hypothesis shrinks a failure to few and small edits.
 """
 
-from __future__ import annotations
-
 import copy
 import json
 from collections.abc import Iterator, Sequence

@@ -4,8 +4,6 @@ A seed determines the system. Guarded steps turn a few dials. The hour, which on
 steps read additional dials, and resets some dials.
 """
 
-from __future__ import annotations
-
 import random
 from collections.abc import Callable
 from typing import Any, NewType

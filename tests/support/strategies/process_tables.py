@@ -3,8 +3,6 @@
 A state is (what each process is at, the cell). The cell holds the number of a process, or FREE.
 """
 
-from __future__ import annotations
-
 import random
 from collections.abc import Callable, Iterable, Iterator, Mapping, Sequence
 from itertools import permutations

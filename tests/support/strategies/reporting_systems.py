@@ -4,8 +4,6 @@ A seed determines the system. Reports follow dials and each other; some are latc
 are written by a component that may be stopped. A list decides which names are free for new boxes.
 """
 
-from __future__ import annotations
-
 import random
 from collections.abc import Callable
 from typing import Any, NewType

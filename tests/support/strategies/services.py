@@ -1,7 +1,5 @@
 """Seeded random specifications that combine timers, deadlines, a table, serial numbers, a network and faults."""
 
-from __future__ import annotations
-
 import enum
 import random
 from collections.abc import Callable

@@ -3,8 +3,6 @@
 A seed determines the system. Most summaries follow dials; in some, one report follows another one.
 """
 
-from __future__ import annotations
-
 import random
 from typing import Any
 

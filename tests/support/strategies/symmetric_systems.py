@@ -2,8 +2,6 @@
 only in names) counted by brute force.
 """
 
-from __future__ import annotations
-
 from itertools import permutations, product
 from typing import Any, NewType
 

@@ -1,7 +1,5 @@
 """Hypothesis strategies for small systems: tables of guarded updates, interpreted by generic actions."""
 
-from __future__ import annotations
-
 from collections.abc import Sequence
 from typing import Any, NewType
 

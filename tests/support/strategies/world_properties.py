@@ -1,7 +1,5 @@
 """Properties of every kind for the worlds of `worlds`: about all cells, each cell, or each item."""
 
-from __future__ import annotations
-
 from typing import Any
 
 from support.strategies.worlds import CELLS, TOP, Cell, Item, World

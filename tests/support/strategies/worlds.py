@@ -4,8 +4,6 @@ A world has a few rules. A rule is an action made of guards and effects, each a 
 that select a cell and a value. `worlds()` draws a plan, and `system_of` makes its system.
 """
 
-from __future__ import annotations
-
 from collections.abc import Callable, Sequence
 from typing import Any, Literal, NewType
 

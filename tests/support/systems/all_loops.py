@@ -3,8 +3,6 @@
 Tests compare the machine code in the package with it, and .ci/compile.py makes that machine code.
 """
 
-from __future__ import annotations
-
 from typing import Any, NewType
 from unittest import mock
 

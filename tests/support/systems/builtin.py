@@ -1,7 +1,5 @@
 """The built-in examples as systems, for tests of their verdicts."""
 
-from __future__ import annotations
-
 from collections.abc import Iterable, Mapping
 from typing import Any
 

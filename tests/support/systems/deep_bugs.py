@@ -3,8 +3,6 @@
 Each has about 15 actions, so that an unguided random walk would take too long to find the bug.
 """
 
-from __future__ import annotations
-
 from enum import Enum
 from typing import Any, Literal, NewType
 

@@ -3,8 +3,6 @@
 They complement those of deep_bugs.py.
 """
 
-from __future__ import annotations
-
 from typing import Any, NewType
 
 from clusterproof import (

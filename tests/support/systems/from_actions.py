@@ -1,7 +1,5 @@
 """A small state with fields of every kind, and systems made from given actions."""
 
-from __future__ import annotations
-
 from collections.abc import Callable, Sequence
 from typing import Any, NewType
 

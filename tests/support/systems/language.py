@@ -1,7 +1,5 @@
 """A small state with one field of every kind, and what functions read and write there, for tests of the language."""
 
-from __future__ import annotations
-
 from collections.abc import Callable, Iterator, Sequence
 from enum import Enum
 from typing import Any, NewType

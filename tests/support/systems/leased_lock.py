@@ -1,7 +1,5 @@
 """A lock with a lease and fencing tokens: its specification, and a service in which bugs can be planted."""
 
-from __future__ import annotations
-
 import contextlib
 import threading
 from collections.abc import Callable

@@ -1,7 +1,5 @@
 """A small system whose messages are one value: a set of numbers, from which an action chooses."""
 
-from __future__ import annotations
-
 from typing import Any, NewType
 
 from clusterproof import Component, System, choose, require, state

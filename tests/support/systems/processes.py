@@ -1,7 +1,5 @@
 """Writes the body of a process to a file, because `@process` reads its source."""
 
-from __future__ import annotations
-
 import importlib.util
 import sys
 import textwrap

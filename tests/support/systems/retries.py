@@ -1,7 +1,5 @@
 """Clients that retry a call until a timeout is over, with and without flaws."""
 
-from __future__ import annotations
-
 import random
 from typing import Any
 

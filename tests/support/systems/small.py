@@ -1,7 +1,5 @@
 """Small systems with planted bugs, at least one for each kind of property, shared by the tests."""
 
-from __future__ import annotations
-
 from collections.abc import Sequence
 from enum import Enum
 from typing import Any, NewType

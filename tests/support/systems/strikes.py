@@ -1,7 +1,5 @@
 """A process that may crash between its two writes."""
 
-from __future__ import annotations
-
 from clusterproof import Component, System, label, process, state, weak
 
 

@@ -1,7 +1,5 @@
 """Small systems in which the order of steps matters, although this is easy to miss."""
 
-from __future__ import annotations
-
 from collections.abc import Callable
 from typing import Any, NewType
 

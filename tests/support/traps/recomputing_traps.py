@@ -1,7 +1,5 @@
 """Small systems in which the moment matters at which an action declared with `recomputes` is taken."""
 
-from __future__ import annotations
-
 from collections.abc import Callable
 
 from support.traps.order_traps import Box, Lane, Part, Plant, at_the_hour, dials, plant

@@ -2,8 +2,6 @@
 and failures that can be pasted and run.
 """
 
-from __future__ import annotations
-
 import re
 from contextlib import nullcontext
 from typing import Any

@@ -1,7 +1,5 @@
 """The arguments of a test mean what the keys of a check file mean, and its failures leave the same files."""
 
-from __future__ import annotations
-
 import re
 import shlex
 from pathlib import Path

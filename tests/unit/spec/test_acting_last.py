@@ -1,7 +1,5 @@
 """An urgent step with last=True waits until no other urgent step is possible."""
 
-from __future__ import annotations
-
 from collections.abc import Callable
 from typing import Any
 

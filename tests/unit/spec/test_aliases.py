@@ -1,7 +1,5 @@
 """Names keep their objects as in Python; where a value would have to change, the error names the line."""
 
-from __future__ import annotations
-
 import copy
 import functools
 import inspect

@@ -1,7 +1,5 @@
 """Objects to blame for a false claim are found only for its explanation."""
 
-from __future__ import annotations
-
 from typing import NewType
 
 import pytest

@@ -1,7 +1,5 @@
 """Guards (`require`), choices (`choose`) and marks (`cover`): the recorder runs a function once for each branch."""
 
-from __future__ import annotations
-
 import contextlib
 from typing import Any
 

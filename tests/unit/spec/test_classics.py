@@ -1,7 +1,5 @@
 """The small models have the same structure, and their actions are pure functions."""
 
-from __future__ import annotations
-
 import inspect
 import re
 from types import ModuleType

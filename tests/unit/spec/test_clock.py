@@ -1,7 +1,5 @@
 """The virtual clock jumps to the next due time; urgent steps delay it, and faults, repairs and user actions do not."""
 
-from __future__ import annotations
-
 from typing import Any
 
 import pytest

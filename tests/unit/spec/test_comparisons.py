@@ -1,7 +1,5 @@
 """Comparing a place before and after a step shows nothing of its value, as long as it is the same."""
 
-from __future__ import annotations
-
 from collections.abc import Callable
 from typing import Any
 

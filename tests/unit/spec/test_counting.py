@@ -1,7 +1,5 @@
 """`count`, `total` and `matching`: their results, what they record, and functions that they refuse."""
 
-from __future__ import annotations
-
 import functools
 from collections.abc import Callable
 from typing import Any

@@ -1,7 +1,5 @@
 """Classes made by `data_classes` behave as attrs' own."""
 
-from __future__ import annotations
-
 from typing import Any
 
 import attrs

@@ -1,7 +1,5 @@
 """Actions that declare what they write: the declaration is checked in every evaluation."""
 
-from __future__ import annotations
-
 from typing import Any
 
 import pytest

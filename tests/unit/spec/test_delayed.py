@@ -1,7 +1,5 @@
 """`System.delayed`: the clock does not wait for an urgent action, which still happens in the end."""
 
-from __future__ import annotations
-
 import pytest
 
 from clusterproof import Claims, Component, System, Timer, always, claim, eventually_always, require, state, weak

@@ -1,7 +1,5 @@
 """Actions assign to a draft, which collects their writes and returns them when they are read."""
 
-from __future__ import annotations
-
 import copy
 import operator
 from typing import Any, NewType

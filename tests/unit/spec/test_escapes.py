@@ -1,7 +1,5 @@
 """Ways to read the state without the recorder: each is recorded, refused, or found as impure."""
 
-from __future__ import annotations
-
 import asyncio
 import contextvars
 import copy

@@ -1,7 +1,5 @@
 """Footprints: every read is recorded exactly, or its way of reading is refused."""
 
-from __future__ import annotations
-
 import copy
 from collections.abc import Callable
 from typing import Any

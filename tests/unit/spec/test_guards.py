@@ -1,7 +1,5 @@
 """`require_change` and `Table.recompute`: the checker compares, so that an action need not read its own fields."""
 
-from __future__ import annotations
-
 from collections.abc import Callable
 from typing import NewType
 

@@ -1,7 +1,5 @@
 """Flags that actions only ever set to True."""
 
-from __future__ import annotations
-
 from typing import NewType
 
 import pytest

@@ -1,7 +1,5 @@
 """Histories of registers and queues, and whether they are linearizable."""
 
-from __future__ import annotations
-
 from itertools import permutations
 from typing import Any
 

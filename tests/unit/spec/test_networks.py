@@ -1,7 +1,5 @@
 """Predefined networks: the orders in which messages can arrive, and the effects of faults."""
 
-from __future__ import annotations
-
 from typing import Any, NewType
 
 import pytest

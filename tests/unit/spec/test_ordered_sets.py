@@ -1,7 +1,5 @@
 """Frozensets in the state have a fixed order in everything that is made from them, and equal plain ones."""
 
-from __future__ import annotations
-
 import copy
 import enum
 import pickle

@@ -1,7 +1,5 @@
 """`clusterproof` loads its modules when a name is first used, and otherwise behaves like any package."""
 
-from __future__ import annotations
-
 import subprocess
 import sys
 

@@ -1,7 +1,5 @@
 """The short cuts for plain values give the same results as the general functions."""
 
-from __future__ import annotations
-
 import copy
 import enum
 from typing import Any, NamedTuple

@@ -1,7 +1,5 @@
 """Ids come from pools: the lowest free id is used, and used again only when nothing refers to it."""
 
-from __future__ import annotations
-
 from typing import Any, NewType
 
 import pytest

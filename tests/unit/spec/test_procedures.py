@@ -1,7 +1,5 @@
 """A procedure keeps its meaning, its labels and its lines in the process that calls it."""
 
-from __future__ import annotations
-
 from pathlib import Path
 from typing import Any
 

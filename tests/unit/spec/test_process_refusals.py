@@ -1,7 +1,5 @@
 """What cannot be translated into steps with certainty is refused, with its line and what to write."""
 
-from __future__ import annotations
-
 from pathlib import Path
 
 import pytest

@@ -1,7 +1,5 @@
 """Properties make claims about a state or a step, and record what each claim depends on."""
 
-from __future__ import annotations
-
 from typing import Any
 
 import pytest

@@ -1,7 +1,5 @@
 """The public names of the language: few, and each explained at its definition."""
 
-from __future__ import annotations
-
 import ast
 import importlib
 import inspect

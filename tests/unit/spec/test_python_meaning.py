@@ -1,7 +1,5 @@
 """Equal values that differ, caught errors, serial numbers and labels mean what they mean in Python."""
 
-from __future__ import annotations
-
 import copy
 import dataclasses
 import inspect

@@ -1,7 +1,5 @@
 """Trees that read several slots at once know the same as a list of all calls."""
 
-from __future__ import annotations
-
 from itertools import product, zip_longest
 
 import pytest

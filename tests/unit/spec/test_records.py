@@ -1,7 +1,5 @@
 """Records: @state objects that are stored as one value, for example messages."""
 
-from __future__ import annotations
-
 from typing import Any, Literal, NamedTuple, NewType
 
 import pytest

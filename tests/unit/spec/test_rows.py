@@ -1,7 +1,5 @@
 """States as rows of characters: nothing is lost by the conversion."""
 
-from __future__ import annotations
-
 from typing import Any, NewType
 
 import pytest

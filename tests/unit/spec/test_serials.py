@@ -1,7 +1,5 @@
 """Serial numbers increase forever, but the number of states is finite, because only their order counts."""
 
-from __future__ import annotations
-
 from typing import Any, NewType
 
 import pytest

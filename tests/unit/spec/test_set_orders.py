@@ -1,8 +1,6 @@
 """Functions that depend on the order of a set are found in every process, whatever its hash seed is."""
 
 # ruff: noqa: RUF015  (what specifications should not do)
-from __future__ import annotations
-
 from collections.abc import Callable
 from typing import Any
 

@@ -1,7 +1,5 @@
 """A natural slip in a specification never gets a false property PROVED."""
 
-from __future__ import annotations
-
 import sys
 from collections.abc import Callable
 from typing import Any, NamedTuple, NewType

@@ -1,7 +1,5 @@
 """Members that a @state class cannot have, because an action works on a draft and not on the value."""
 
-from __future__ import annotations
-
 import functools
 from typing import Any
 

@@ -1,7 +1,5 @@
 """`Machine` takes the steps that the checker takes, and actions may return results."""
 
-from __future__ import annotations
-
 import gc
 import tracemalloc
 from typing import Any, NewType

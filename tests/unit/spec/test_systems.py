@@ -1,7 +1,5 @@
 """Components, actions, budgets and domains: a system is checked before it is explored."""
 
-from __future__ import annotations
-
 from enum import Enum
 from typing import Any, Literal, NewType
 
@@ -159,14 +157,14 @@ def test_an_id_type_has_one_universe():
 
 
 def test_state_classes_belong_to_modules():
-    """A state class inside a function is refused if its annotations use local names, with the advice to move it."""
+    """A state class inside a function is refused if its annotations quote local names, with the advice to move it."""
     Local = NewType("Local", str)
 
     @state
     class Inner:
         """A class that only a function knows."""
 
-        of: Map[Local, int]
+        of: "Map[Local, int]"  # noqa: UP037  (as in a file that postpones its annotations)
 
     with pytest.raises(SpecError, match=r"Inner: the annotation 'Local' cannot be resolved.*\n.*top level of a module"):
         Compiled(System(Inner(of=Map({Local("x"): 1}))))

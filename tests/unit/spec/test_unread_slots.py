@@ -1,7 +1,5 @@
 """Slots that were not read do not change the result: random expressions on rows that differ in one slot."""
 
-from __future__ import annotations
-
 import copy
 from collections.abc import Callable
 from typing import Any

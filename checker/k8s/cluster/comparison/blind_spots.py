@@ -1,7 +1,5 @@
 """Says what the input lacks, and what the count of capacity ignores. None of it is modelled."""
 
-from __future__ import annotations
-
 from clusterproof.checker.k8s.cluster.facts.injections import injection_marks, requested_injections
 from clusterproof.checker.k8s.cluster.facts.scalers import vertical_autoscalers
 from clusterproof.checker.k8s.cluster.present.record import Present

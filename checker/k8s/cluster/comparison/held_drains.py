@@ -4,8 +4,6 @@
 the budget may still do so, as with a running Job, or an operator that may relax it.
 """
 
-from __future__ import annotations
-
 from collections.abc import Collection, Iterable, Iterator, Mapping, Sequence
 
 import attrs

@@ -3,8 +3,6 @@
 The model makes old and new pods from one template, and places them by its rules.
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterator, Sequence
 from itertools import islice
 

@@ -1,7 +1,5 @@
 """Makes assumed nodes large enough for all pods."""
 
-from __future__ import annotations
-
 from collections import Counter
 from collections.abc import Collection
 

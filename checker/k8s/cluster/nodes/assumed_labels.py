@@ -1,7 +1,5 @@
 """Gives assumed nodes the labels that pods and their volumes require."""
 
-from __future__ import annotations
-
 from collections.abc import Collection, Iterator, Sequence
 
 import attrs

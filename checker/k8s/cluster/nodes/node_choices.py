@@ -1,7 +1,5 @@
 """Asks the scheduler's filters about each node once for all pods with the same rules."""
 
-from __future__ import annotations
-
 from collections.abc import Sequence
 
 import attrs

@@ -3,8 +3,6 @@
 One simulated run on those nodes is enough unless they give the group further placements or further pods.
 """
 
-from __future__ import annotations
-
 from clusterproof.checker.k8s.cluster.assumed_storage import has_zonal_volume
 from clusterproof.checker.k8s.cluster.nodes.assumed_labels import pod_counts, topology_keys_of
 from clusterproof.checker.request.inputs import Inputs

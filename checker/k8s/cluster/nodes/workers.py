@@ -1,7 +1,5 @@
 """The workers among the nodes of a cluster, and their zones."""
 
-from __future__ import annotations
-
 from collections.abc import Collection, Mapping, Sequence
 
 from clusterproof.models.kubernetes.api import NodeSpec

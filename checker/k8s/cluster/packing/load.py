@@ -1,7 +1,5 @@
 """All pods of a cluster on its real nodes, and the room that they leave before any event."""
 
-from __future__ import annotations
-
 from collections import Counter
 from collections.abc import Iterable, Mapping, Sequence
 from functools import cached_property

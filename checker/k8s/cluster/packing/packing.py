@@ -1,7 +1,5 @@
 """Invents placements, pod by pod, as the scheduler may choose them. Such a placement can refute, but proves nothing."""
 
-from __future__ import annotations
-
 from collections import Counter
 from collections.abc import Callable, Collection, Iterable, Iterator, Sequence
 from functools import partial

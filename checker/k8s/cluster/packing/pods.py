@@ -1,7 +1,5 @@
 """What counting needs to know about the pods of each workload: their size, their number, and where they may go."""
 
-from __future__ import annotations
-
 from collections import Counter
 from collections.abc import Collection, Iterator, Mapping, Sequence
 from functools import cached_property

@@ -1,7 +1,5 @@
 """Checks by greedy bin packing whether all pods still fit when one worker is lost."""
 
-from __future__ import annotations
-
 from collections import Counter
 from collections.abc import Iterable, Iterator, Mapping, Sequence
 

@@ -1,7 +1,5 @@
 """What the input shows of the Cluster Autoscaler: whether it runs, and the node groups that it scales."""
 
-from __future__ import annotations
-
 import re
 from collections.abc import Iterator, Mapping, Sequence
 from typing import NamedTuple

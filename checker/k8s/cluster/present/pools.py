@@ -4,8 +4,6 @@ A new node copies an open worker of its pool, with its DaemonSets, and a lost no
 Machine types are not modelled: if no copy helps, but the limits of a NodePool leave room, the cell is UNDETERMINED.
 """
 
-from __future__ import annotations
-
 import re
 from collections.abc import Iterable, Iterator, Mapping, Sequence
 

@@ -1,7 +1,5 @@
 """The present state of a real cluster, by the full names of its workloads."""
 
-from __future__ import annotations
-
 from collections.abc import Iterable, Mapping
 from typing import Literal
 

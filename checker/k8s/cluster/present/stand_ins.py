@@ -3,8 +3,6 @@
 A stand-in has the real labels and ports of its pods, so Services, budgets and the rules of other pods select it.
 """
 
-from __future__ import annotations
-
 from collections.abc import Sequence
 from typing import Any
 

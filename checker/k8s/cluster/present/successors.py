@@ -3,8 +3,6 @@
 Admission and controllers have added these things to the running pods, and are assumed to add them again.
 """
 
-from __future__ import annotations
-
 from collections import Counter
 from collections.abc import Iterable, Mapping, Sequence
 from functools import reduce

@@ -1,7 +1,5 @@
 """The pinned steps that a smaller model no longer needs, such as those of a quota that nothing can reach."""
 
-from __future__ import annotations
-
 import re
 from collections.abc import Sequence
 from typing import Any

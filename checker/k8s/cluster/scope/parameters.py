@@ -3,8 +3,6 @@
 `--set workers=3`, `--set deployment/web.replicas=4`; `clusterproof explore` also takes ranges such as `2..4`.
 """
 
-from __future__ import annotations
-
 import re
 from typing import Any
 

@@ -1,7 +1,5 @@
 """The settings for proxies and load balancers, such as `delays=on` and `ingress-nginx.delay=3s`."""
 
-from __future__ import annotations
-
 from collections.abc import Sequence
 
 import attrs

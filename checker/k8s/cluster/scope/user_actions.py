@@ -3,8 +3,6 @@
 The commands are defined in models/kubernetes/components/user_commands.py.
 """
 
-from __future__ import annotations
-
 from collections.abc import Mapping, Sequence
 from typing import Any
 

@@ -3,8 +3,6 @@
 Equal applications share their trials. Other applications are included only if the outage depends on them.
 """
 
-from __future__ import annotations
-
 from collections.abc import Collection, Mapping, Sequence
 from collections.abc import Set as AbstractSet
 from functools import partial

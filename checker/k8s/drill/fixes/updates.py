@@ -7,8 +7,6 @@ same, a check says `no fix`, and a drill shows none, or asks a question if a vol
 stay, as with `OnDelete`, a partition or a pause, a check proves the fix only for a new installation.
 """
 
-from __future__ import annotations
-
 from collections.abc import Callable, Iterable, Iterator, Mapping
 from contextlib import suppress
 

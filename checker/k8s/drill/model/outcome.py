@@ -1,7 +1,5 @@
 """The outcomes of a drill: for each Service and each event, whether it goes down, and for how long."""
 
-from __future__ import annotations
-
 from collections.abc import Mapping
 from enum import Enum
 

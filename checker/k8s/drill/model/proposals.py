@@ -1,7 +1,5 @@
 """The fixes that a drill proposes for an application, each with the outcomes that it changed when it was tried."""
 
-from __future__ import annotations
-
 import attrs
 
 from clusterproof.checker.k8s.drill.model.outcome import Outcome

@@ -1,7 +1,5 @@
 """The records of which stories and explanations consist. report/story.py fills in their words."""
 
-from __future__ import annotations
-
 from enum import Enum, auto, unique
 from typing import Any
 

@@ -1,7 +1,5 @@
 """Merges the facts of many runs into one row for each subject: the worst of each fact, and how often it occurs."""
 
-from __future__ import annotations
-
 from collections.abc import Collection, Mapping, Sequence
 
 import attrs

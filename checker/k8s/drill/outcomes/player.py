@@ -1,7 +1,5 @@
 """Plays events in one placement after the other. Each process has a player of its own."""
 
-from __future__ import annotations
-
 from collections.abc import Iterable, Mapping
 from contextlib import suppress
 from functools import cached_property

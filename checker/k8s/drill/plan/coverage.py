@@ -5,8 +5,6 @@ guess, which is at least half of what was found, it exits with 3 in any case. So
 unit of a guess, if the user names a subfolder of a git repository. Any other gap fails only with `--strict`.
 """
 
-from __future__ import annotations
-
 from collections.abc import Mapping, Sequence
 
 import attrs

@@ -1,7 +1,5 @@
 """Writes the fixes as a kustomize component, which a kustomization includes with one line."""
 
-from __future__ import annotations
-
 from collections.abc import Mapping, Sequence
 from pathlib import Path
 from typing import Any

@@ -1,7 +1,5 @@
 """The simulated cluster: all applications on all nodes, and everything else that takes capacity there."""
 
-from __future__ import annotations
-
 from collections.abc import Iterable, Mapping, Sequence
 from functools import cached_property
 from graphlib import CycleError, TopologicalSorter

@@ -1,7 +1,5 @@
 """A view of a cluster that lists only what belongs to some pods, for diagnoses and pictures of one Service."""
 
-from __future__ import annotations
-
 from collections.abc import Collection, Iterable, Iterator
 from typing import Any, cast
 

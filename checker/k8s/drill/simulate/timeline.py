@@ -1,7 +1,5 @@
 """The availability of a Service over time, in one run of an event."""
 
-from __future__ import annotations
-
 from collections.abc import Callable, Collection, Iterable, Iterator, Sequence
 
 from clusterproof.checker.k8s.drill.model.outcome import FOREVER

@@ -4,8 +4,6 @@ A wrong alarm blocks somebody's merge. So an object that only one side shows is 
 it in a part that was not read.
 """
 
-from __future__ import annotations
-
 from collections.abc import Callable, Collection, Iterator, Mapping, Sequence
 from functools import cached_property
 from typing import Any

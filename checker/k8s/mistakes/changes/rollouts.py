@@ -1,7 +1,5 @@
 """Finds the workloads whose rollout a change starts."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 
 from clusterproof.checker.k8s.cluster.facts.hooks import recreated_by

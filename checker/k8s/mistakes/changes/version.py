@@ -1,7 +1,5 @@
 """One side of a comparison: its objects and units, and the parts of it that were not read."""
 
-from __future__ import annotations
-
 import os
 import re
 from collections.abc import Collection, Mapping, Sequence

@@ -13,8 +13,6 @@ Sources: https://helm.sh/docs/topics/charts_hooks/, https://fluxcd.io/flux/compo
 https://argo-cd.readthedocs.io/en/stable/user-guide/sync-waves/
 """
 
-from __future__ import annotations
-
 from collections.abc import Collection, Iterator, Sequence
 from typing import TYPE_CHECKING
 

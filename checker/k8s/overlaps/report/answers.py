@@ -1,7 +1,5 @@
 """An answer for each Service and workload, for acceptance, baselines, pytest and the files for CI."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 
 import attrs

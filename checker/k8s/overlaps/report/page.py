@@ -1,7 +1,5 @@
 """The overlaps as a page for browsers."""
 
-from __future__ import annotations
-
 from collections.abc import Iterable, Mapping, Sequence
 
 import attrs

@@ -1,7 +1,5 @@
 """The report for the terminal: each finding with its window, steps and fix, and then a line for everything else."""
 
-from __future__ import annotations
-
 from collections.abc import Iterable, Iterator, Sequence
 
 from clusterproof.checker.k8s.overlaps.report import words

@@ -1,7 +1,5 @@
 """The complete report of overlaps, with its exit code."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator, Sequence
 
 import attrs

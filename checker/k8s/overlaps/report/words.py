@@ -1,7 +1,5 @@
 """The sentences about findings, and about everything that is only named."""
 
-from __future__ import annotations
-
 from collections.abc import Iterable, Iterator, Mapping, Sequence
 
 from clusterproof.checker.k8s.cluster.nodes.workers import workers_of

@@ -1,7 +1,5 @@
 """Finds out whether the nodes that an autoscaler or a provider may add would end a shortage."""
 
-from __future__ import annotations
-
 from collections import Counter
 from collections.abc import Sequence
 

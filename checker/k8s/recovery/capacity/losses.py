@@ -1,7 +1,5 @@
 """Answers for the loss of each node and each zone: by the bound, or else by a few orders."""
 
-from __future__ import annotations
-
 from collections import Counter
 from collections.abc import Iterable, Iterator, Mapping, Sequence
 from functools import partial

@@ -1,7 +1,5 @@
 """Places the pods of some lost nodes on the other nodes, in one order."""
 
-from __future__ import annotations
-
 from collections.abc import Mapping, Sequence
 from functools import cached_property, partial
 

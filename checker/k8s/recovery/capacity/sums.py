@@ -1,7 +1,5 @@
 """Compares the requests of the pods that must move with the room on the nodes that they may take."""
 
-from __future__ import annotations
-
 from collections import Counter
 from collections.abc import Collection, Sequence
 

@@ -6,8 +6,6 @@ from some state on it admits each missing pod. So these steps are a fair run of 
 parts still share the uncordon, for which `room/drains.py` answers as it does for any groups.
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterator, Sequence
 
 import attrs

@@ -1,7 +1,5 @@
 """Proves what a group that serves a webhook or a wait does during an event. docs/adr/one-way-needs.md says what for."""
 
-from __future__ import annotations
-
 import attrs
 from attrs import field
 

@@ -1,7 +1,5 @@
 """Connects the groups of a plan by what they need of each other, and records what each search then lacks."""
 
-from __future__ import annotations
-
 from collections.abc import Collection, Iterator, Mapping, Sequence
 
 import attrs

@@ -4,8 +4,6 @@ This is assume-guarantee reasoning; docs/adr/one-way-needs.md has the argument. 
 searched together with a need that the model follows, and keeps a limit for any other.
 """
 
-from __future__ import annotations
-
 from collections.abc import Callable, Iterator, Sequence
 from enum import Enum, auto
 from functools import partial, reduce

@@ -5,8 +5,6 @@ more than 110 nodes, or if the user adds faults, actions, components or `--timin
 worker apply to the whole zone, and `is_kept_apart` adds one, unless the remaining pods would lose their quorum.
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 
 from clusterproof.checker.k8s.cluster.whole import WholeCluster

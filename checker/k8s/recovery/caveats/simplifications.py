@@ -5,8 +5,6 @@ So whoever adds a simplification and forgets its answer causes a "PROVED, but", 
 docs/adr/recovery.md has the table of the simplifications.
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterable, Iterator
 from enum import Enum, auto
 

@@ -1,7 +1,5 @@
 """The nodes whose loss no search covers: those that the control plane needs, and the only node of a cluster."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 
 from clusterproof.checker.k8s.cluster.nodes.shared_servers import needed_workers, shared_servers

@@ -1,7 +1,5 @@
 """The caveats about the files that pods write. In the model, a pod starts whatever its volumes hold."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 
 import attrs

@@ -4,8 +4,6 @@ Other groups only take choices from the scheduler. If one choice is always left,
 run of the cluster is a run of the group alone.
 """
 
-from __future__ import annotations
-
 from collections import Counter
 from collections.abc import Collection, Iterator, Sequence
 from enum import Enum, auto

@@ -4,8 +4,6 @@ That is not circular. The search of a group uncordons a worker only after its ow
 budget count on a server that needs the uncordon, and `way_back.py` lets no drain wait for a pod that lacks room.
 """
 
-from __future__ import annotations
-
 from collections.abc import Callable, Collection, Iterator, Mapping
 from functools import cached_property
 from typing import NamedTuple

@@ -1,7 +1,5 @@
 """Counts whether new nodes end a shortage. No autoscaler is modelled: a cell only names it as a condition."""
 
-from __future__ import annotations
-
 from collections import Counter
 from collections.abc import Collection, Iterator, Mapping, Sequence
 from functools import cached_property

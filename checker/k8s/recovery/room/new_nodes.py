@@ -3,8 +3,6 @@
 A simulation only chooses these nodes. The group is then simulated and searched on them like any other.
 """
 
-from __future__ import annotations
-
 from collections.abc import Callable, Collection, Iterator, Sequence
 from contextlib import suppress
 

@@ -1,7 +1,5 @@
 """Records what the search of a group lacks on described nodes: the pods of all other groups."""
 
-from __future__ import annotations
-
 from collections.abc import Collection, Iterator, Sequence
 
 from clusterproof.checker.k8s.recovery.caveats.simplifications import Cover, Simplification

@@ -1,7 +1,5 @@
 """Settles the room for one group and one question: by the bound or by the way back, in every placement or in one."""
 
-from __future__ import annotations
-
 from collections.abc import Collection, Iterator, Mapping
 from functools import cached_property
 from itertools import islice

@@ -1,7 +1,5 @@
 """Tells, without a search, which groups may hold up a drain, and which pods may then wait for the uncordon."""
 
-from __future__ import annotations
-
 from collections.abc import Collection, Iterable
 from functools import cached_property
 

@@ -1,7 +1,5 @@
 """Answers what counting has left open: by a simulated shortage, or else by a search of the whole cluster."""
 
-from __future__ import annotations
-
 from collections.abc import Callable, Iterator, Sequence
 from contextlib import suppress
 

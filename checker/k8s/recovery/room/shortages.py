@@ -1,7 +1,5 @@
 """Looks for a placement and an order in which a pod finds no room. Only a simulation makes a counterexample of it."""
 
-from __future__ import annotations
-
 import random
 from collections.abc import Iterator, Sequence
 from functools import cached_property, partial

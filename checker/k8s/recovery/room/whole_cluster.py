@@ -1,7 +1,5 @@
 """Plans the search in which a small cluster is one group on its real nodes, and says what its verdicts are worth."""
 
-from __future__ import annotations
-
 from collections.abc import Sequence
 
 import attrs

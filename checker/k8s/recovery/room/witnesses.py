@@ -3,8 +3,6 @@
 The model has the groups whose pods move. No step of that run touches another pod, so these only take their room.
 """
 
-from __future__ import annotations
-
 from collections.abc import Callable, Collection, Iterator, Sequence
 from functools import cached_property
 from itertools import islice

@@ -3,8 +3,6 @@
 Neither the list nor its allowance depends on time or on Hypothesis. A cell whose list was not played does not pass.
 """
 
-from __future__ import annotations
-
 from collections.abc import Callable, Collection, Mapping, Sequence
 from contextlib import suppress
 from functools import cached_property

@@ -1,7 +1,5 @@
 """Lets Hypothesis draw, shrink and remember the mixes of events on one group."""
 
-from __future__ import annotations
-
 from collections.abc import Callable, Iterator, Sequence
 from functools import partial
 from itertools import takewhile

@@ -4,8 +4,6 @@ Guessed waits and the waits of Jobs are not followed. An explicit `dependencies=
 `all-pods-restart` still follows circular ones.
 """
 
-from __future__ import annotations
-
 from collections.abc import Collection, Sequence
 from contextlib import suppress
 from functools import cached_property

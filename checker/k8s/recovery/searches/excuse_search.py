@@ -1,7 +1,5 @@
 """The further questions about a proof in which a worker stays lost: has it needed an excuse, and does the wait end?"""
 
-from __future__ import annotations
-
 from collections.abc import Callable, Iterator, Sequence
 
 import attrs

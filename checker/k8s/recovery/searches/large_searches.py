@@ -3,8 +3,6 @@
 Only the report sees such a result. Whatever rests on a search, such as the drain of another group, sees UNDETERMINED.
 """
 
-from __future__ import annotations
-
 import math
 from collections.abc import Callable, Collection, Iterable, Sequence
 from typing import Any

@@ -1,7 +1,5 @@
 """Tells whoever waits for a long search what is known already, what makes it large, and how to bound it."""
 
-from __future__ import annotations
-
 from collections.abc import Collection, Iterator, Sequence
 
 from attrs import field

@@ -4,8 +4,6 @@ The group is deployed with the part's pods on the same nodes, and takes the same
 run is judged by itself, with the fairness of the whole group, so it refutes just as a simulation does.
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterable
 from contextlib import suppress
 

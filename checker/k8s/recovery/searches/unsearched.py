@@ -1,7 +1,5 @@
 """The verdicts of an event that has no exhaustive search, so that its simulations are the whole answer."""
 
-from __future__ import annotations
-
 import attrs
 
 from clusterproof.checker.k8s.recovery.caveats.lost_zones import limits_of_zones

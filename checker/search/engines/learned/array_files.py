@@ -1,7 +1,5 @@
 """Arrays in temporary files, for searches that find more than fits into memory."""
 
-from __future__ import annotations
-
 import mmap
 import os
 import tempfile

@@ -9,8 +9,6 @@ distinguishes the ids of properties about single objects: liveness of one id, or
 initial values. The third searches the rest without merging, in a large system after a short search for suspected loops.
 """
 
-from __future__ import annotations
-
 from collections.abc import Callable, Iterable, Sequence
 from typing import Any
 

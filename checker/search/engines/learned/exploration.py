@@ -1,7 +1,5 @@
 """One search by the learned engine, and its answers."""
 
-from __future__ import annotations
-
 import math
 from collections.abc import Mapping, Sequence
 from typing import Any

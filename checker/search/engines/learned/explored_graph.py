@@ -1,7 +1,5 @@
 """The graph of a search, for liveness and diagnostics."""
 
-from __future__ import annotations
-
 from collections.abc import Iterable, Iterator, Sequence
 from functools import cached_property, partial
 from typing import Any

@@ -1,7 +1,5 @@
 """Shares findings within a family: a result for one object in merged states also applies to the others."""
 
-from __future__ import annotations
-
 from collections.abc import Sequence
 
 from attrs import evolve

@@ -1,7 +1,5 @@
 """The rows behind merged states, for liveness."""
 
-from __future__ import annotations
-
 from collections.abc import Iterable, Iterator
 from functools import cached_property
 from itertools import islice

@@ -1,7 +1,5 @@
 """Finds step properties that compare a report while another action writes it."""
 
-from __future__ import annotations
-
 from collections.abc import Collection, Sequence
 from functools import partial
 

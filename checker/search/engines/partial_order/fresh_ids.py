@@ -1,7 +1,5 @@
 """Finds the answers that do not depend on the ids that new objects get in other orders."""
 
-from __future__ import annotations
-
 from collections.abc import Sequence
 from functools import cached_property
 from typing import Any, NewType

@@ -1,7 +1,5 @@
 """Extends a check of the kept states to those that symmetry reduction has left out."""
 
-from __future__ import annotations
-
 from collections.abc import Callable, Collection, Iterable
 from functools import cached_property
 from typing import Any

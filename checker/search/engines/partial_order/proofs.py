@@ -1,7 +1,5 @@
 """Decides which answers of a reduced search hold in all orders: see docs/adr/partial-order-reduction.md."""
 
-from __future__ import annotations
-
 from collections.abc import Collection, Iterator, Sequence
 from contextlib import suppress
 from functools import cached_property, partial

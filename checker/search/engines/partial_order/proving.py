@@ -5,8 +5,6 @@ status meanwhile, these orders make no difference, because only the last write c
 finds far fewer states. The conditions and the argument are in docs/adr/partial-order-reduction.md.
 """
 
-from __future__ import annotations
-
 from collections.abc import Callable, Collection, Iterable, Iterator, Sequence
 from typing import Any
 

@@ -1,7 +1,5 @@
 """Builds a system in which some actions run last, and records which functions read their reports."""
 
-from __future__ import annotations
-
 from collections.abc import Collection, Iterable, Mapping
 from functools import cached_property
 from typing import Any

@@ -1,7 +1,5 @@
 """Looks for counterexamples during the proof of a system that is too large to find the shortest ones."""
 
-from __future__ import annotations
-
 from collections.abc import Sequence
 
 import attrs

@@ -5,8 +5,6 @@ action writes. Then the action assigns the same value whatever it wrote before, 
 follows from the recorded reads: no other values are tried.
 """
 
-from __future__ import annotations
-
 from collections.abc import Callable, Collection, Mapping
 from functools import partial
 from typing import Any

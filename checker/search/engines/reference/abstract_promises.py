@@ -5,8 +5,6 @@ A fair run breaks a promise if, from some point on, it never takes the promised 
 no loop contains them.
 """
 
-from __future__ import annotations
-
 from collections.abc import Mapping
 from functools import partial
 

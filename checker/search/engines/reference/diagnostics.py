@@ -1,7 +1,5 @@
 """Findings about a graph that influence no verdict: cycles, and endless steps while the clock stands still."""
 
-from __future__ import annotations
-
 from collections.abc import Iterable, Iterator, Sequence
 from itertools import islice
 

@@ -4,8 +4,6 @@ It trades speed and memory for simplicity: it stores whole states and uses no re
 compiled system, checks every state and step, and looks for liveness violations in the graph.
 """
 
-from __future__ import annotations
-
 from collections.abc import Sequence
 from functools import partial
 

@@ -3,8 +3,6 @@
 Every engine that caches calls relies on purity: equal values of the reads must give the same reads and result.
 """
 
-from __future__ import annotations
-
 from collections.abc import Callable
 from typing import Any
 

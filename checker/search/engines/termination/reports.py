@@ -1,7 +1,5 @@
 """Writes the reports that the search has left out into a row, so that a property can be judged there."""
 
-from __future__ import annotations
-
 from collections.abc import Collection
 from typing import Any
 

@@ -1,7 +1,5 @@
 """Looks for a run that breaks an upheld property where the count gives no proof. Its last span writes no report."""
 
-from __future__ import annotations
-
 import copy
 from collections.abc import Iterable, Iterator
 

@@ -3,8 +3,6 @@
 This engine may search it, because its keys are made of values, and its steps come in the order of the instances.
 """
 
-from __future__ import annotations
-
 import copy
 
 import attrs

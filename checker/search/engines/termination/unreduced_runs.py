@@ -1,7 +1,5 @@
 """Repeats the steps of the search on the unreduced system, as each counterexample requires."""
 
-from __future__ import annotations
-
 from collections.abc import Iterable, Iterator
 
 from clusterproof.checker.search.engines.termination.reduced_steps import ReducedSteps

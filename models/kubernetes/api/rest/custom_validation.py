@@ -3,8 +3,6 @@
 Source: k8s.io/kube-openapi/pkg/validation/validate, staging/src/k8s.io/apiextensions-apiserver/pkg/apiserver/schema
 """
 
-from __future__ import annotations
-
 import operator
 import re
 from collections.abc import Iterator

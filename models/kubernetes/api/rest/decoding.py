@@ -5,8 +5,6 @@ A custom object is pruned by its schema.
 Source: staging/src/k8s.io/apiextensions-apiserver/pkg/apiserver/schema/{pruning,defaulting}
 """
 
-from __future__ import annotations
-
 import base64
 import math
 import re

@@ -3,8 +3,6 @@
 Source: the files defaults.go in pkg/apis/*/v1
 """
 
-from __future__ import annotations
-
 import base64
 import re
 from collections.abc import Callable

@@ -1,7 +1,5 @@
 """The documents in which clients look up the version, the groups and the resources."""
 
-from __future__ import annotations
-
 import re
 from collections.abc import Sequence
 

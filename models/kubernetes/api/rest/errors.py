@@ -3,8 +3,6 @@
 Source: staging/src/k8s.io/apimachinery/pkg/api/errors/errors.go
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterable
 from typing import NamedTuple
 

@@ -1,7 +1,5 @@
 """The kinds that an API server serves: the built-in ones, and those of custom resource definitions."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator, Mapping
 from functools import cache, cached_property
 

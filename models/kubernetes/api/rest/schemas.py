@@ -4,8 +4,6 @@ built_in.json describes the built-in types. tests/observed/record_api_types.py w
 Its own keyword `needs` has the fields whose absence that server refuses, which are not those of `required`.
 """
 
-from __future__ import annotations
-
 import json
 from collections.abc import Iterable, Mapping, Sequence
 from functools import cache, cached_property

@@ -1,7 +1,5 @@
 """Plain JSON values: their canonical text, fields by path, and references to owners."""
 
-from __future__ import annotations
-
 import json
 from typing import Any
 

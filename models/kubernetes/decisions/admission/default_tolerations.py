@@ -3,8 +3,6 @@
 Source: https://kubernetes.io/docs/reference/access-authn-authz/admission-controllers/#defaulttolerationseconds
 """
 
-from __future__ import annotations
-
 from collections.abc import Collection
 
 from attrs import evolve

@@ -3,8 +3,6 @@
 A test walks Kubernetes' schema, and fails for a field or a kind without an entry.
 """
 
-from __future__ import annotations
-
 from collections.abc import Callable, Iterator, Mapping
 from enum import Enum, auto
 

@@ -1,7 +1,5 @@
 """The gates that other objects put before a pod: policies, its ServiceAccount, and its claims."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 from math import inf
 

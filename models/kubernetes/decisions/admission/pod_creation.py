@@ -4,8 +4,6 @@ Quotas, the answers of webhooks and the deletion of a namespace depend on the mo
 Source: pkg/controller/controller_utils.go (GetPodFromTemplate), pkg/kubeapiserver/options/plugins.go
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterator, Sequence
 
 from attrs import evolve

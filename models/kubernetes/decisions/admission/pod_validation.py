@@ -5,8 +5,6 @@ defaults and merged the label keys into their selectors. So it can accept a work
 Source: pkg/apis/core/validation/validation.go, pkg/apis/core/v1/defaults.go and pkg/registry/core/pod/strategy.go
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterator, Mapping
 
 from attrs import evolve

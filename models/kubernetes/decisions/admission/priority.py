@@ -3,8 +3,6 @@
 Source: plugin/pkg/admission/priority/admission.go
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterator, Mapping
 
 from attrs import evolve

@@ -1,7 +1,5 @@
 """The objects that have a say about new pods, by name."""
 
-from __future__ import annotations
-
 from collections.abc import Sequence
 from functools import cached_property
 

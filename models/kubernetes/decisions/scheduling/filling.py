@@ -1,7 +1,5 @@
 """Whether some pods can fill nodes so that one more pod fits on none, wherever the scheduler puts them."""
 
-from __future__ import annotations
-
 from collections.abc import Mapping, Sequence
 from math import prod
 

@@ -4,8 +4,6 @@ Source: pkg/scheduler/framework/plugins/interpodaffinity/filtering.go,
 https://kubernetes.io/docs/concepts/scheduling-eviction/assign-pod-node/#inter-pod-affinity-and-anti-affinity
 """
 
-from __future__ import annotations
-
 from collections.abc import Sequence
 
 from attrs import evolve

@@ -3,8 +3,6 @@
 Source: pkg/scheduler/framework/plugins/interpodaffinity/scoring.go
 """
 
-from __future__ import annotations
-
 from collections import Counter
 from collections.abc import Iterator, Sequence
 

@@ -4,8 +4,6 @@ Source: pkg/scheduler/framework/plugins/nodeaffinity/node_affinity.go,
 staging/src/k8s.io/component-helpers/scheduling/corev1/nodeaffinity/nodeaffinity.go
 """
 
-from __future__ import annotations
-
 import re
 from collections.abc import Sequence
 

@@ -3,8 +3,6 @@
 Source: pkg/scheduler/framework/plugins/nodeports/node_ports.go
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterator, Sequence
 
 from clusterproof.data_classes import frozen

@@ -3,8 +3,6 @@
 Source: pkg/scheduler/framework/plugins/noderesources/{balanced_allocation,resource_allocation}.go
 """
 
-from __future__ import annotations
-
 from collections.abc import Mapping, Sequence
 
 from clusterproof.models.kubernetes.api.versions import has

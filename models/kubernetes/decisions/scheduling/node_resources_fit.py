@@ -3,8 +3,6 @@
 Source: pkg/scheduler/framework/plugins/noderesources/{fit,least_allocated,resource_allocation}.go
 """
 
-from __future__ import annotations
-
 from collections.abc import Collection, Iterable, Mapping, Sequence
 
 from clusterproof.data_classes import frozen

@@ -3,8 +3,6 @@
 Source: pkg/scheduler/framework/plugins/nodeunschedulable/node_unschedulable.go
 """
 
-from __future__ import annotations
-
 from collections.abc import Sequence
 
 from clusterproof.models.kubernetes.api import Taint

@@ -3,8 +3,6 @@
 Source: pkg/scheduler/framework/plugins/nodevolumelimits/csi.go
 """
 
-from __future__ import annotations
-
 from collections import Counter
 from math import inf
 

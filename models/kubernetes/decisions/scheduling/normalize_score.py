@@ -3,8 +3,6 @@
 Source: pkg/scheduler/framework/plugins/helper/normalize_score.go
 """
 
-from __future__ import annotations
-
 from collections.abc import Sequence
 
 from clusterproof.models.kubernetes.decisions.scheduling.snapshot import MAX_NODE_SCORE

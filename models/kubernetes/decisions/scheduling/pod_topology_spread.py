@@ -5,8 +5,6 @@ Source: pkg/scheduler/framework/plugins/podtopologyspread/filtering.go and commo
 https://kubernetes.io/docs/concepts/scheduling-eviction/topology-spread-constraints/
 """
 
-from __future__ import annotations
-
 from collections import Counter
 from collections.abc import Callable, Sequence
 

@@ -7,8 +7,6 @@ Source: pkg/scheduler/framework/plugins/podtopologyspread/{scoring,common,plugin
 pkg/scheduler/framework/plugins/helper/spread.go
 """
 
-from __future__ import annotations
-
 from collections import Counter
 from collections.abc import Iterable, Sequence
 from math import floor, log

@@ -1,7 +1,5 @@
 """The resources that a pod requests of its node."""
 
-from __future__ import annotations
-
 from collections import Counter
 from collections.abc import Iterable, Mapping
 

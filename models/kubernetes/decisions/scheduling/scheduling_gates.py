@@ -3,8 +3,6 @@
 Source: pkg/scheduler/framework/plugins/schedulinggates/scheduling_gates.go
 """
 
-from __future__ import annotations
-
 from collections.abc import Sequence
 
 from clusterproof.models.kubernetes.decisions.scheduling.refusal import Refusal

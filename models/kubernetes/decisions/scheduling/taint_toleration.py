@@ -5,8 +5,6 @@ PreferNoSchedule is a score: the more such taints a pod does not tolerate, the l
 Source: pkg/scheduler/framework/plugins/tainttoleration/taint_toleration.go
 """
 
-from __future__ import annotations
-
 from collections.abc import Sequence
 
 from clusterproof.models.kubernetes.api import Taint

@@ -4,8 +4,6 @@ Source: pkg/scheduler/framework/plugins/volumebinding/{volume_binding,binder}.go
 pkg/scheduler/framework/plugins/volumerestrictions/volume_restrictions.go
 """
 
-from __future__ import annotations
-
 from collections.abc import Sequence
 
 from clusterproof.models.kubernetes.api import NodeSpec

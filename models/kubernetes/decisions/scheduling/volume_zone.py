@@ -3,8 +3,6 @@
 Source: pkg/scheduler/framework/plugins/volumezone/volume_zone.go
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 
 from clusterproof.models.kubernetes.api import NodeSpec

@@ -4,8 +4,6 @@ Source: https://argo-cd.readthedocs.io/en/stable/user-guide/auto_sync/ (an appli
 only for a new revision, unless selfHeal is set)
 """
 
-from __future__ import annotations
-
 from pathlib import Path
 
 from clusterproof import System

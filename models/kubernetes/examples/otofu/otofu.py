@@ -1,7 +1,5 @@
 """Otofu: a custom controller that creates pods."""
 
-from __future__ import annotations
-
 from pathlib import Path
 
 from clusterproof.models.kubernetes.custom import (

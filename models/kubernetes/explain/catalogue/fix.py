@@ -1,7 +1,5 @@
 """A fix: strategic merge patches for the user's manifests, and the words for them."""
 
-from __future__ import annotations
-
 from collections.abc import Mapping, Sequence
 from typing import Any
 

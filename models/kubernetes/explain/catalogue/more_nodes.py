@@ -1,7 +1,5 @@
 """The fix for a cluster that lacks room: more nodes like one that it has."""
 
-from __future__ import annotations
-
 from collections import Counter
 from collections.abc import Collection, Iterable
 from itertools import count

@@ -1,7 +1,5 @@
 """The preStop pause that keeps a deleted pod listening until every proxy and load balancer has dropped it."""
 
-from __future__ import annotations
-
 from collections.abc import Iterable
 
 import attrs

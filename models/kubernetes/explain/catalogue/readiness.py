@@ -1,7 +1,5 @@
 """Fixes of readiness: probes, and the gate that waits for a load balancer."""
 
-from __future__ import annotations
-
 import re
 from collections.abc import Iterator
 from itertools import product

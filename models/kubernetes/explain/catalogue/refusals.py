@@ -5,8 +5,6 @@ The API server fills in a default `rollingUpdate`, which server-side apply does 
 rollout that hangs, but only `Recreate` waits until the old pod has stopped. A first installation needs no steps.
 """
 
-from __future__ import annotations
-
 from collections.abc import Mapping
 from typing import Any
 

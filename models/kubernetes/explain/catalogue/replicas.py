@@ -1,7 +1,5 @@
 """Fixes of the number of pods."""
 
-from __future__ import annotations
-
 import attrs
 
 from clusterproof.models.kubernetes import api

@@ -1,7 +1,5 @@
 """Fixes of amounts: the ResourceQuotas that refuse a pod, and the requests of pods that use more memory."""
 
-from __future__ import annotations
-
 from collections.abc import Mapping
 from math import ceil
 from typing import Any

@@ -1,7 +1,5 @@
 """The workload that a fix is for, and what is known around it."""
 
-from __future__ import annotations
-
 from collections.abc import Callable, Collection, Mapping, Sequence
 from enum import Enum, auto
 

@@ -1,7 +1,5 @@
 """Fixes for pods that wait for a lock, for their own Service, or for each other."""
 
-from __future__ import annotations
-
 import attrs
 
 from clusterproof.models.kubernetes import api

@@ -1,7 +1,5 @@
 """Diagnoses an address that does not answer, and requests that go to a stopped pod."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 
 from clusterproof.models.kubernetes.api.traffic import EXCLUDE_NODE, INJECT_GATE

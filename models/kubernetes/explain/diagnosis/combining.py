@@ -1,7 +1,5 @@
 """Joins the fixes for several counterexamples into one change for each object."""
 
-from __future__ import annotations
-
 from collections.abc import Iterable, Iterator, Mapping, Sequence
 from typing import Any
 

@@ -1,7 +1,5 @@
 """The changes for a pod whose volume is on a node, or in a zone, that takes no pods for now."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 
 from clusterproof.groups import grouped

@@ -4,8 +4,6 @@ A diagnosis knows only some causes, and a claim says only what should happen. Wi
 these sentences. Each has to be true for all parts of its property.
 """
 
-from __future__ import annotations
-
 from collections.abc import Mapping
 
 from clusterproof.system import BrokenClaim

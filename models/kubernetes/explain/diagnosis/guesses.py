@@ -3,8 +3,6 @@
 A diagnosis has a guess only if its cause would not exist without it, and if the user has not stated the fact.
 """
 
-from __future__ import annotations
-
 import shlex
 from collections.abc import Iterable
 

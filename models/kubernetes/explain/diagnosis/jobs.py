@@ -1,7 +1,5 @@
 """Jobs that cannot finish."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 
 from clusterproof.models.kubernetes.decisions.job_containers import endless_container

@@ -1,7 +1,5 @@
 """Takes the edits out of changes to what an operator makes. Its custom object has other fields, and it undoes edits."""
 
-from __future__ import annotations
-
 from collections.abc import Mapping
 
 import attrs

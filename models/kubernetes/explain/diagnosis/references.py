@@ -1,7 +1,5 @@
 """Wrong references: missing keys that pods wait for, and ports of Services on which nothing listens."""
 
-from __future__ import annotations
-
 from collections.abc import Collection, Iterator
 
 from attrs import evolve

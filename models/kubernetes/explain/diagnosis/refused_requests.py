@@ -3,8 +3,6 @@
 Source: https://kubernetes.io/docs/concepts/cluster-administration/admission-webhooks-good-practices/
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterator, Sequence
 
 from clusterproof.groups import grouped

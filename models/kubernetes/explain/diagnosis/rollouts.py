@@ -1,7 +1,5 @@
 """Deployments that create no pods: paused ones, and rollouts without room or quota for a surge pod."""
 
-from __future__ import annotations
-
 from collections.abc import Collection, Iterator
 
 from clusterproof.models.kubernetes.api import DaemonSet, Deployment

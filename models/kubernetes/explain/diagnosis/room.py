@@ -1,7 +1,5 @@
 """Finds the pods that wait for resources, the pool of nodes that is too small for them, and what it needs."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator, Mapping, Sequence
 from math import ceil
 

@@ -1,7 +1,5 @@
 """Tests on a state that tell why connections miss a pod which would answer them."""
 
-from __future__ import annotations
-
 from collections.abc import Collection
 
 from clusterproof.data_classes import frozen

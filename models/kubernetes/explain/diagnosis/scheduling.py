@@ -1,7 +1,5 @@
 """Diagnoses pods that fit on no node: the scheduler's message, and the field to change."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator, Mapping, Sequence
 from functools import partial
 from itertools import product

@@ -1,7 +1,5 @@
 """Single fields with a wrong value: replicas beside an autoscaler, and a deadline that is too short."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator, Sequence
 
 from clusterproof.models.kubernetes.api import Deployment, StatefulSet

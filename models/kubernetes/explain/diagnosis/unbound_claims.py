@@ -1,7 +1,5 @@
 """Why the claim of a pod gets no volume, and the changes after which it gets one."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 
 from attrs import evolve

@@ -1,7 +1,5 @@
 """What to change if a pod waits for a volume that a pod on another node has."""
 
-from __future__ import annotations
-
 from clusterproof.models.kubernetes.explain.catalogue.rollouts import stop_first
 from clusterproof.models.kubernetes.explain.catalogue.target import Targets
 from clusterproof.models.kubernetes.explain.diagnosis.workloads import advice, workload_of

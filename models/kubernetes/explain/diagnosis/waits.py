@@ -1,7 +1,5 @@
 """Pods that wait for something that they need: a Service, a quorum, the API server or a lock."""
 
-from __future__ import annotations
-
 from collections.abc import Iterable, Iterator, Mapping
 
 from attrs import evolve

@@ -1,7 +1,5 @@
 """Finds the workload in the manifests that a pod comes from, and builds suggested changes to it."""
 
-from __future__ import annotations
-
 from collections import Counter
 from collections.abc import Iterable, Mapping, Sequence
 from typing import Any

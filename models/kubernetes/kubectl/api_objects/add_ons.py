@@ -5,8 +5,6 @@ Source: sigs.k8s.io/kind/pkg/cluster/internal/create/actions/installcni, kubeadm
 https://github.com/kubernetes-sigs/metrics-server
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 from typing import Any
 

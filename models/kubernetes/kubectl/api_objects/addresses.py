@@ -3,8 +3,6 @@
 The networks are those of a kind cluster: nodes 172.18.0.0/16, pods 10.244.0.0/16, Services 10.96.0.0/16.
 """
 
-from __future__ import annotations
-
 from ipaddress import IPv4Address
 
 from clusterproof.models.kubernetes.state import Cluster

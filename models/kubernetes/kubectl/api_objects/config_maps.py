@@ -1,7 +1,5 @@
 """ConfigMaps. One that is in no manifest is assumed to exist, empty."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 from typing import Any
 

@@ -1,7 +1,5 @@
 """The statuses of a pod's containers. The model has one state for all application containers, so they are equal."""
 
-from __future__ import annotations
-
 from collections.abc import Mapping
 from typing import Any
 

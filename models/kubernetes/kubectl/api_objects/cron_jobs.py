@@ -1,7 +1,5 @@
 """CronJobs. The model does not store status.active, so it is derived from the unfinished Jobs."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 from typing import Any
 

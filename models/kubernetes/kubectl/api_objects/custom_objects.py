@@ -1,7 +1,5 @@
 """Objects of the kinds that CustomResourceDefinitions add."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator, Mapping
 from typing import Any
 

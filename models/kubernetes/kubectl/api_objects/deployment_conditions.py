@@ -5,8 +5,6 @@ state. Source: pkg/controller/deployment/{sync,progress}.go, pkg/controller/repl
 (calculateStatus)
 """
 
-from __future__ import annotations
-
 from typing import Any
 
 from clusterproof.models.kubernetes.components import admission, deployment_controller, ownership, replicaset_controller

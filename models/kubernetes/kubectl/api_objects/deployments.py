@@ -1,7 +1,5 @@
 """Deployments. The model has no generation: it is 1, and observedGeneration is missing while it is behind."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 from typing import Any
 

@@ -3,8 +3,6 @@
 Source: staging/src/k8s.io/endpointslice/reconciler.go
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 from typing import Any
 

@@ -4,8 +4,6 @@ Source: the recorders in pkg/scheduler, pkg/kubelet/events/event.go and pkg/cont
 statefulset,daemon,job,tainteviction,nodelifecycle}
 """
 
-from __future__ import annotations
-
 from collections import Counter
 from collections.abc import Callable, Iterable, Iterator, Mapping
 

@@ -3,8 +3,6 @@
 The model does not store them, so a run that begins with a deployed cluster has no earlier ones.
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 from typing import Any
 

@@ -1,7 +1,5 @@
 """Builds objects without empty fields, as in the API's JSON."""
 
-from __future__ import annotations
-
 from typing import Any
 
 

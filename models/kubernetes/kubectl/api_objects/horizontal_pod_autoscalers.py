@@ -1,7 +1,5 @@
 """HorizontalPodAutoscalers in the form of autoscaling/v2."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 from typing import Any
 

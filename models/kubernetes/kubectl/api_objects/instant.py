@@ -3,8 +3,6 @@
 A state contains neither ages nor the times at which containers ended; these come from the steps before it.
 """
 
-from __future__ import annotations
-
 from collections.abc import Callable
 from datetime import UTC, datetime, timedelta
 from typing import Any

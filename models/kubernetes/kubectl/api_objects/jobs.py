@@ -1,7 +1,5 @@
 """Jobs. Their uids are invented, as are the controller-uid label and the selector that contain them."""
 
-from __future__ import annotations
-
 from collections.abc import Callable, Iterator
 from typing import Any
 

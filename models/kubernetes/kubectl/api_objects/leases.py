@@ -3,8 +3,6 @@
 Source: staging/src/k8s.io/component-helpers/apimachinery/lease/controller.go, client-go/tools/leaderelection
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 from functools import partial
 from typing import Any

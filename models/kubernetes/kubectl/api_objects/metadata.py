@@ -4,8 +4,6 @@ The model changes uids and resource versions from state to state, keeping only t
 out, and a uid, which the API requires, is made from the kind and the name.
 """
 
-from __future__ import annotations
-
 from collections.abc import Callable, Mapping
 from typing import Any
 from uuid import NAMESPACE_URL, uuid5

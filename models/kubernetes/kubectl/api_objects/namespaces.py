@@ -1,7 +1,5 @@
 """Namespaces: the built-in ones, and the namespaces with pods."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 from typing import Any
 

@@ -1,7 +1,5 @@
 """Pod templates, pod specifications and their containers."""
 
-from __future__ import annotations
-
 from collections.abc import Mapping, Sequence
 from typing import Any
 

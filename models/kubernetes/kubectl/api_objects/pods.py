@@ -1,7 +1,5 @@
 """Pods in the API server. Their status is the kubelet's last report, which may differ from the real state."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 from typing import Any
 

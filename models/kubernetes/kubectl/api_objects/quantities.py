@@ -3,8 +3,6 @@
 Source: staging/src/k8s.io/apimachinery/pkg/api/resource/quantity.go (CanonicalizeBytes)
 """
 
-from __future__ import annotations
-
 from collections.abc import Mapping
 
 from clusterproof.models.kubernetes.api.quantity import BYTE_RESOURCES, HUGE_PAGES

@@ -1,7 +1,5 @@
 """ReplicaSets, both of Deployments and from manifests."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 from typing import Any
 

@@ -1,7 +1,5 @@
 """Label selectors and node selectors in the API's form."""
 
-from __future__ import annotations
-
 from typing import Any
 
 from clusterproof.models.kubernetes.api import LabelSelector, NodeSelectorTerm, Requirement

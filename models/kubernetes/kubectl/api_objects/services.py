@@ -1,7 +1,5 @@
 """Services."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator, Sequence
 from typing import Any
 

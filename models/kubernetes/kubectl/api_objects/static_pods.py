@@ -3,8 +3,6 @@
 Source: pkg/kubelet/pod/mirror_client.go, kubeadm's manifests
 """
 
-from __future__ import annotations
-
 from collections.abc import Callable, Iterator
 from typing import Any
 

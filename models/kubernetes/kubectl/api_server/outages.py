@@ -1,7 +1,5 @@
 """The ways in which requests fail while no API server can answer."""
 
-from __future__ import annotations
-
 from enum import Enum
 
 from clusterproof.models.kubernetes.components import apiserver

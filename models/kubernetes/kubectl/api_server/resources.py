@@ -3,8 +3,6 @@
 Source: https://kubernetes.io/docs/reference/kubectl/#resource-types
 """
 
-from __future__ import annotations
-
 from collections.abc import Callable, Iterator
 from itertools import chain
 from typing import Any

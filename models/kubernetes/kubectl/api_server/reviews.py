@@ -4,8 +4,6 @@ Clients send them as JSON or as protobuf. Source: staging/src/k8s.io/api/authori
 staging/src/k8s.io/apimachinery/pkg/runtime/generated.proto (Unknown)
 """
 
-from __future__ import annotations
-
 import json
 from collections.abc import Collection
 from typing import Any

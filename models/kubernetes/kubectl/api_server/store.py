@@ -1,7 +1,5 @@
 """A run as the API server stores it: the objects after each step."""
 
-from __future__ import annotations
-
 from collections.abc import Callable, Mapping
 from threading import RLock
 from typing import Any

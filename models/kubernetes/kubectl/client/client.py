@@ -3,8 +3,6 @@
 Source: staging/src/k8s.io/kubectl/pkg/cmd/util/helpers.go (StandardErrorMessage), pkg/cmd/get/get.go
 """
 
-from __future__ import annotations
-
 from collections.abc import Sequence
 
 from attrs import field

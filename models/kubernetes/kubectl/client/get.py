@@ -3,8 +3,6 @@
 Source: staging/src/k8s.io/kubectl/pkg/cmd/get/get.go
 """
 
-from __future__ import annotations
-
 import json
 from collections.abc import Sequence
 from typing import Any

@@ -1,7 +1,5 @@
 """What the parts of a template do: the parser builds a template from these functions."""
 
-from __future__ import annotations
-
 import json
 import operator
 from collections.abc import Callable, Mapping, Sequence

@@ -1,7 +1,5 @@
 """Parses the text of a template."""
 
-from __future__ import annotations
-
 import re
 
 from attrs import field

@@ -3,8 +3,6 @@
 Source: staging/src/k8s.io/apimachinery/pkg/util/duration/duration.go, pkg/printers/internalversion/printers.go
 """
 
-from __future__ import annotations
-
 from datetime import datetime
 
 UNKNOWN = "<unknown>"

@@ -3,8 +3,6 @@
 Source: pkg/printers/internalversion/printers.go
 """
 
-from __future__ import annotations
-
 from collections.abc import Callable
 from functools import partial
 from typing import Any

@@ -4,8 +4,6 @@ Source: staging/src/k8s.io/apimachinery/pkg/labels (FormatLabels, Requirement.St
 (FormatLabelSelector)
 """
 
-from __future__ import annotations
-
 from collections.abc import Mapping
 from typing import Any
 

@@ -3,8 +3,6 @@
 Source: pkg/printers/internalversion/printers.go (printPod)
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterable, Mapping, Sequence
 from datetime import datetime
 from typing import Any

@@ -4,8 +4,6 @@ Source: staging/src/k8s.io/apimachinery/pkg/apis/meta/v1 (TableColumnDefinition)
 printers set it up.
 """
 
-from __future__ import annotations
-
 from collections.abc import Callable, Mapping, Sequence
 from datetime import datetime
 from typing import Any

@@ -7,8 +7,6 @@
 [True, False, True]
 """
 
-from __future__ import annotations
-
 import re
 from collections.abc import Callable, Collection, Iterator, Mapping
 from operator import ge, gt, le, lt

@@ -1,7 +1,5 @@
 """Generates the manifests that an operator would create for a custom object."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator, Mapping, Sequence
 from typing import Any
 

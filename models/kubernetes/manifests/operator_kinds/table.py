@@ -1,7 +1,5 @@
 """Reads the table of operator kinds from the built-in file and from users' files."""
 
-from __future__ import annotations
-
 import re
 from collections.abc import Iterable, Iterator, Mapping
 from functools import cache

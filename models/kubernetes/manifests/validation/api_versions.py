@@ -1,7 +1,5 @@
 """Judges an apiVersion and a kind that the recorded API server does not serve."""
 
-from __future__ import annotations
-
 import re
 from collections.abc import Iterator
 

@@ -1,7 +1,5 @@
 """Finds the wrong types, the missing fields, and the unknown fields and values of a built-in object."""
 
-from __future__ import annotations
-
 import re
 
 from attrs import Factory

@@ -4,8 +4,6 @@ The schema lists all constants of a Go type, also where the validation allows on
 Source: pkg/apis/{admissionregistration,batch,core,storage}/validation/validation.go
 """
 
-from __future__ import annotations
-
 from clusterproof.models.kubernetes.api.rest.schemas import Schema
 from clusterproof.models.kubernetes.manifests.validation.problem import Steps
 

@@ -1,7 +1,5 @@
 """What is wrong with one field."""
 
-from __future__ import annotations
-
 from typing import NamedTuple
 
 from clusterproof.models.kubernetes.api.remarks import Flaw

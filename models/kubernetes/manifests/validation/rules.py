@@ -3,8 +3,6 @@
 Source: staging/src/k8s.io/apimachinery/pkg/api/validation/objectmeta.go, pkg/apis/*/validation
 """
 
-from __future__ import annotations
-
 from collections.abc import Callable, Iterator
 
 from clusterproof.models.kubernetes.api.rest.errors import Cause, invalid_value, required_value

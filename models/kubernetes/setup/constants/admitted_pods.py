@@ -1,7 +1,5 @@
 """Writes into pod templates what admission adds to their pods, and why it refuses them. Neither changes in a run."""
 
-from __future__ import annotations
-
 from attrs import evolve
 
 from clusterproof.models.kubernetes import api

@@ -1,7 +1,5 @@
 """The autoscalers of a scope: their workloads, their limits, and the CPU demand."""
 
-from __future__ import annotations
-
 import math
 from collections import Counter
 from collections.abc import Iterable, Mapping, Sequence

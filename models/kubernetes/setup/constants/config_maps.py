@@ -1,7 +1,5 @@
 """The ConfigMaps of a scope: the versions in the manifests, and the ConfigMaps that pods only reference."""
 
-from __future__ import annotations
-
 from collections.abc import Sequence
 
 from clusterproof.models.kubernetes import api

@@ -1,7 +1,5 @@
 """The documents of the manifests, in the order in which kubectl applies them."""
 
-from __future__ import annotations
-
 from collections.abc import Iterable, Mapping, Sequence
 
 from clusterproof.groups import grouped

@@ -1,7 +1,5 @@
 """The domains of a cluster: the values that the parameters of actions and properties can take."""
 
-from __future__ import annotations
-
 from collections.abc import Sequence
 from typing import Any
 

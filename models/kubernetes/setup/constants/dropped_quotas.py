@@ -3,8 +3,6 @@
 Source: pkg/quota/v1/evaluator/core (persistent_volume_claims.go, services.go, pods.go)
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterator, Mapping, Sequence
 from math import inf
 

@@ -3,8 +3,6 @@
 A pod belongs to its workload like any other, so its controller counts it and starts no rollout for it.
 """
 
-from __future__ import annotations
-
 from collections.abc import Collection, Iterable, Mapping
 
 import attrs

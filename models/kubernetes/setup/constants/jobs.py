@@ -1,7 +1,5 @@
 """The Jobs of a scope, with their possible pods."""
 
-from __future__ import annotations
-
 from collections.abc import Collection, Mapping, Sequence
 from datetime import datetime
 

@@ -1,7 +1,5 @@
 """Objects that a later manifest changes, although the model has only their last version."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator, Sequence
 from typing import Any, NamedTuple
 

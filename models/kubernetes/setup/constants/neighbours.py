@@ -1,7 +1,5 @@
 """Finds the pods that the scheduler must consider when it places a pod. Skipping the others saves time."""
 
-from __future__ import annotations
-
 from collections import Counter
 from collections.abc import Mapping, Sequence
 

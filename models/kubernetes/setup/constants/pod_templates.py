@@ -1,7 +1,5 @@
 """The pod templates of workloads: their revisions, the additions of admission, and the names of their pods."""
 
-from __future__ import annotations
-
 import itertools
 from collections.abc import Container, Iterable
 

@@ -1,7 +1,5 @@
 """The pods that a Service or a PodDisruptionBudget may select, among all possible ones."""
 
-from __future__ import annotations
-
 from collections.abc import Iterable, Mapping, Sequence
 from itertools import product
 

@@ -1,7 +1,5 @@
 """StatefulSets and DaemonSets of a scope: their revisions, and their possible pods."""
 
-from __future__ import annotations
-
 from collections.abc import Iterable, Mapping, Sequence
 
 import attrs

@@ -1,7 +1,5 @@
 """Builds the addresses and target groups of a scope."""
 
-from __future__ import annotations
-
 from collections.abc import Mapping
 
 import attrs

@@ -1,7 +1,5 @@
 """Applies manifests to an empty cluster before a check begins, one after the other, each until nothing changes."""
 
-from __future__ import annotations
-
 from collections.abc import Callable, Sequence
 
 import attrs

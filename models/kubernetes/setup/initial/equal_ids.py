@@ -3,8 +3,6 @@
 tests/quality/test_equal_ids.py runs every action and property of the model under renamings of these ids.
 """
 
-from __future__ import annotations
-
 from collections.abc import Sequence
 from typing import Any
 

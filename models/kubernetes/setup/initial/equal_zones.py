@@ -1,7 +1,5 @@
 """Symmetry reduction for placements: finds zones that differ only by name."""
 
-from __future__ import annotations
-
 from clusterproof.equal_names import EqualRegions
 from clusterproof.groups import grouped
 from clusterproof.models.kubernetes.setup.initial.equal_nodes import equal_across_zones

@@ -5,8 +5,6 @@ deleted before the check begins, if no pod appears later than others because of 
 Services exist already.
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 
 from clusterproof.models.kubernetes.api import LabelSelector

@@ -1,7 +1,5 @@
 """The pods that each workload may have during a check, with their templates."""
 
-from __future__ import annotations
-
 from collections import Counter
 from collections.abc import Iterable, Sequence
 

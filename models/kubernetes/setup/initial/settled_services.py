@@ -1,7 +1,5 @@
 """Decides whether a Service stays unchanged until someone repairs something, which takes an unknown time."""
 
-from __future__ import annotations
-
 from clusterproof.models.kubernetes.components import apiserver
 from clusterproof.models.kubernetes.state import Cluster, ContainerState
 from clusterproof.models.kubernetes.state.names import PodId, ServiceId

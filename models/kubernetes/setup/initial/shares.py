@@ -5,8 +5,6 @@ workload gets a share of the whole cluster, which limits the number of nodes tha
 that it keeps to its shares. The arguments are in docs/adr/independent-searches.md.
 """
 
-from __future__ import annotations
-
 from collections import Counter
 from collections.abc import Mapping, Sequence
 from itertools import accumulate

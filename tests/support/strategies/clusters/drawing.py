@@ -4,8 +4,6 @@ The other strategies draw from the same parts, but only what the oracles of thei
 from a seed, because Hypothesis' own examples resemble each other too much.
 """
 
-from __future__ import annotations
-
 from collections import Counter
 from collections.abc import Sequence
 from random import Random

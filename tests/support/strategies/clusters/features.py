@@ -1,7 +1,5 @@
 """What a drawn cluster may have. Each feature works on assumed and on sized nodes, unless it changes the nodes."""
 
-from __future__ import annotations
-
 from collections.abc import Callable
 from random import Random
 

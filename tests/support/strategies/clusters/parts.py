@@ -1,7 +1,5 @@
 """The workloads and nodes of a drawn cluster, and their manifests."""
 
-from __future__ import annotations
-
 from collections import Counter
 from collections.abc import Mapping, Sequence
 from enum import Enum

@@ -3,8 +3,6 @@
 Nothing here knows how a check counts.
 """
 
-from __future__ import annotations
-
 from collections import Counter
 from collections.abc import Iterator, Mapping
 from random import Random

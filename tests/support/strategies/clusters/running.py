@@ -1,7 +1,5 @@
 """The dump of a drawn cluster. The status of each workload, budget and claim follows from the pods."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator, Sequence
 
 from attrs import frozen

@@ -1,7 +1,5 @@
 """The states in which a dump may catch a workload. Most are illnesses, but a start and a rollout are none."""
 
-from __future__ import annotations
-
 from collections.abc import Callable, Sequence
 from random import Random
 

@@ -1,7 +1,5 @@
 """Small systems whose properties compare a report before and after each step, while others write it last."""
 
-from __future__ import annotations
-
 import random
 from collections.abc import Callable
 from math import nan

@@ -1,7 +1,5 @@
 """Small systems in which an action reports several things, of which others need one at once."""
 
-from __future__ import annotations
-
 from collections.abc import Callable
 
 from support.kubernetes.clusters import deployment, small_system

@@ -1,7 +1,5 @@
 """Systems in which an action does not correct what it wrote early, because of how it decides whether to act."""
 
-from __future__ import annotations
-
 from collections.abc import Callable
 from typing import Any
 

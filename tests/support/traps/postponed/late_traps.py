@@ -1,7 +1,5 @@
 """Small systems in which others notice that an action declared with `recomputes` acted late."""
 
-from __future__ import annotations
-
 import attrs
 from support.traps.order_traps import Plant, at_the_hour, dials, no_alarm, plant
 from support.traps.recomputing_traps import copying

@@ -1,7 +1,5 @@
 """Small systems in which it matters for a liveness property that an action declared with `recomputes` acted late."""
 
-from __future__ import annotations
-
 from support.traps.order_traps import Lane, Plant, at_the_hour, dials, plant
 from support.traps.postponed.late_traps import copying_only_one, passing_one
 from support.traps.recomputing_traps import copying

@@ -1,7 +1,5 @@
 """Small systems whose functions read or say something else under other names, of which merged states show only some."""
 
-from __future__ import annotations
-
 from collections.abc import Callable
 from typing import Any, NewType
 

@@ -1,7 +1,5 @@
 """Small systems in which a new object gets another name if an action declared with `recomputes` acts late."""
 
-from __future__ import annotations
-
 from collections.abc import Callable
 from typing import Any, NewType
 

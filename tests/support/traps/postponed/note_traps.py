@@ -1,7 +1,5 @@
 """Small systems in which an action declared with `recomputes` notes what it sees on the way, if it acts early."""
 
-from __future__ import annotations
-
 from typing import Any, NewType
 
 from support.traps.order_traps import Plant, plant

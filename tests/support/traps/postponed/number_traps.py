@@ -1,7 +1,5 @@
 """Small systems in which serial numbers tell whether an action declared with `recomputes` acted late."""
 
-from __future__ import annotations
-
 from typing import Any
 
 from support.traps.order_traps import Part, Plant, at_the_hour, no_alarm, plant

@@ -1,7 +1,5 @@
 """Small systems whose objects take each other's places, so that one answer cannot be kept without the others."""
 
-from __future__ import annotations
-
 from support.traps.postponed.merged_traps import A, B, Item, Shop, Thing
 
 from clusterproof import Claims, Component, StepInfo, System, Table, always, claim, require, step, weak

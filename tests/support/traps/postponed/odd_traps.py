@@ -1,7 +1,5 @@
 """Small systems in which an action declared with `recomputes` corrects what it wrote before, but not everywhere."""
 
-from __future__ import annotations
-
 from typing import NewType
 
 from support.traps.order_traps import Plant, dials, plant

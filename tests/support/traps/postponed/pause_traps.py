@@ -1,7 +1,5 @@
 """Small systems whose properties read a report only while time passes, when its writer should have come to rest."""
 
-from __future__ import annotations
-
 from collections.abc import Callable
 
 from support.traps.order_traps import Plant, dials, plant

@@ -1,7 +1,5 @@
 """Small systems in which reports go on for ever, or stay wrong, after they were written in another order."""
 
-from __future__ import annotations
-
 from typing import Any
 
 from support.traps.order_traps import Plant, at_the_hour, plant

@@ -1,7 +1,5 @@
 """The audit of proofs: what it judges, when it stops, and what a result says about it."""
 
-from __future__ import annotations
-
 import signal
 from typing import Any
 

@@ -1,7 +1,5 @@
 """One function derives every verdict from evidence."""
 
-from __future__ import annotations
-
 import pickle
 
 import pytest

@@ -1,7 +1,5 @@
 """Runs the command in the process of the test, in a separate directory."""
 
-from __future__ import annotations
-
 import sys
 from collections.abc import Callable, Iterator
 from pathlib import Path

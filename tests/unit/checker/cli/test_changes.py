@@ -1,7 +1,5 @@
 """`drill --from` fails on what a change breaks, and on nothing else."""
 
-from __future__ import annotations
-
 import json
 from collections.abc import Callable
 from pathlib import Path

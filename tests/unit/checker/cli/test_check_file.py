@@ -2,8 +2,6 @@
 
 # ruff: noqa: E501  (messages are one line, and so is each row of their table)
 
-from __future__ import annotations
-
 from collections.abc import Callable
 from pathlib import Path
 from typing import Any

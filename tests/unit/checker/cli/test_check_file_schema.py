@@ -1,7 +1,5 @@
 """The JSON Schema of check files, compared with the parser."""
 
-from __future__ import annotations
-
 import json
 from collections.abc import Callable, Iterator
 from pathlib import Path

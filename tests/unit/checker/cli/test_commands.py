@@ -1,7 +1,5 @@
 """The commands on small systems: JSON, evidence, replay, graph, footprint, list."""
 
-from __future__ import annotations
-
 import json
 import signal
 import subprocess

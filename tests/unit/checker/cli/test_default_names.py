@@ -1,7 +1,5 @@
 """Without --out, `graph` replaces only the pictures that clusterproof has drawn."""
 
-from __future__ import annotations
-
 from pathlib import Path
 
 import pytest

@@ -1,7 +1,5 @@
 """Results reach their files, replace no input and no other result, and say when they are incomplete."""
 
-from __future__ import annotations
-
 import json
 import os
 import signal

@@ -1,7 +1,5 @@
 """Which Services a workload needs: what is read from manifests, what users declare, and `clusterproof needs`."""
 
-from __future__ import annotations
-
 import base64
 import json
 from collections.abc import Callable

@@ -1,7 +1,5 @@
 """`drill --from` says which differences it has simulated, and finds the names that lead nowhere."""
 
-from __future__ import annotations
-
 import json
 import shutil
 from collections.abc import Callable

@@ -1,7 +1,5 @@
 """Errors end with one line and an exit code, and never with a traceback."""
 
-from __future__ import annotations
-
 from collections.abc import Callable
 from pathlib import Path
 from typing import Any

@@ -1,7 +1,5 @@
 """`clusterproof explorer`: choosing steps in the browser, tested through the server of its page."""
 
-from __future__ import annotations
-
 import json
 import os
 import re

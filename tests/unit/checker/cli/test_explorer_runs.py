@@ -1,7 +1,5 @@
 """`clusterproof explorer`: faults that last, time that passes meanwhile, and the traces of such runs."""
 
-from __future__ import annotations
-
 import json
 import re
 from collections.abc import Callable

@@ -1,7 +1,5 @@
 """`drill --fail-on breakage` fails only for what needs no fault."""
 
-from __future__ import annotations
-
 import json
 from collections.abc import Callable
 from pathlib import Path

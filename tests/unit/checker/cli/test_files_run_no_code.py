@@ -1,7 +1,5 @@
 """Check files and traces are data: Python code that they name runs only if it is also named on the command line."""
 
-from __future__ import annotations
-
 import json
 from collections.abc import Callable
 from pathlib import Path

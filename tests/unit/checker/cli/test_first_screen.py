@@ -1,7 +1,5 @@
 """The first screen: findings first, with what to change and what to do next."""
 
-from __future__ import annotations
-
 from collections.abc import Callable
 from typing import Any
 

@@ -1,7 +1,5 @@
 """Reports for GitHub Actions: annotations on the lines of manifests, and the summary of the step."""
 
-from __future__ import annotations
-
 import json
 import sys
 from pathlib import Path

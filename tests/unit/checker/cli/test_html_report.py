@@ -1,7 +1,5 @@
 """`--html FILE`: the results and traces of a drill, a check and an exploration as a page."""
 
-from __future__ import annotations
-
 from collections.abc import Callable
 from pathlib import Path
 from typing import Any

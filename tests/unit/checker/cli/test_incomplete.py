@@ -1,7 +1,5 @@
 """Checks that do not know every initial state prove only what further initial states cannot change."""
 
-from __future__ import annotations
-
 import json
 from typing import Any
 

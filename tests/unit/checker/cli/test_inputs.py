@@ -1,7 +1,5 @@
 """Inputs of users: manifests of a namespace, and the nodes of a cluster."""
 
-from __future__ import annotations
-
 import json
 import subprocess
 import sys

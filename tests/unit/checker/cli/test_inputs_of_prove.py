@@ -1,7 +1,5 @@
 """`prove` says what it has read and what it has not, and one odd input costs the others no verdict."""
 
-from __future__ import annotations
-
 import gzip
 import os
 import sys

@@ -1,7 +1,5 @@
 """`--live` with a replacement of kubectl; tests/observed/test_live_cluster.py uses a real API server."""
 
-from __future__ import annotations
-
 import json
 import os
 from pathlib import Path

@@ -1,7 +1,5 @@
 """The map of a drill: its description, and its drawings for Graphviz and for the summary on GitHub."""
 
-from __future__ import annotations
-
 import re
 import subprocess
 from collections.abc import Callable

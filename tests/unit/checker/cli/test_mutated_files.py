@@ -1,7 +1,5 @@
 """Check files and traces with random mistakes are refused in one line, and never take long."""
 
-from __future__ import annotations
-
 import json
 from pathlib import Path
 from typing import Any

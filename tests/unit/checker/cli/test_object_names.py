@@ -1,7 +1,5 @@
 """Options and check files take the names of objects as reports show them, and as kubectl takes them."""
 
-from __future__ import annotations
-
 import json
 from collections.abc import Callable
 from pathlib import Path

@@ -1,7 +1,5 @@
 """The verdict is reported even if files or streams cannot be written, and no file is left incomplete."""
 
-from __future__ import annotations
-
 import os
 import signal
 import subprocess

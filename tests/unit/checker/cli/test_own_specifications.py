@@ -1,7 +1,5 @@
 """What somebody who writes a specification sees: whole counterexamples, and warnings about what the file forgot."""
 
-from __future__ import annotations
-
 import json
 import re
 from pathlib import Path

@@ -1,7 +1,5 @@
 """Properties that consist of several functions get one verdict, and a bound keeps its name."""
 
-from __future__ import annotations
-
 import pickle
 
 import pytest

@@ -1,7 +1,5 @@
 """Manifests from the user's own kustomize and kubectl, which test scripts on PATH replace."""
 
-from __future__ import annotations
-
 import json
 import os
 from collections.abc import Callable

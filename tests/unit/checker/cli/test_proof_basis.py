@@ -1,7 +1,5 @@
 """What the report says that its proofs rest on."""
 
-from __future__ import annotations
-
 import json
 
 import pytest

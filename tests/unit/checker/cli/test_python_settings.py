@@ -1,7 +1,5 @@
 """Settings become arguments of the function that builds a system, each with the type of its parameter."""
 
-from __future__ import annotations
-
 import enum
 from typing import Any, Literal
 

@@ -1,7 +1,5 @@
 """What `--ray` refuses before it connects, and how searches are divided among other machines."""
 
-from __future__ import annotations
-
 import pickle
 import time
 from pathlib import Path

@@ -1,7 +1,5 @@
 """`--reductions off`, on the command line, in check files, in traces and in tests."""
 
-from __future__ import annotations
-
 import json
 
 import pytest

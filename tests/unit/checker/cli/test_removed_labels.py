@@ -1,7 +1,5 @@
 """A pinned test whose steps have lost a label passes only with a proof."""
 
-from __future__ import annotations
-
 import runpy
 from collections.abc import Callable
 from pathlib import Path

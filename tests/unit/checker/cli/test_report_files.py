@@ -1,7 +1,5 @@
 """Reports for other programs: SARIF and JUnit XML, from a drill and from a check."""
 
-from __future__ import annotations
-
 import json
 import sqlite3
 from collections.abc import Callable

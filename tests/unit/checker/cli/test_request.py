@@ -1,7 +1,5 @@
 """Requests: the options of the command line as data."""
 
-from __future__ import annotations
-
 import json
 import shlex
 

@@ -1,7 +1,5 @@
 """`drill --from` reads a git revision without running anything of the repository, and leaves the work tree alone."""
 
-from __future__ import annotations
-
 import json
 import shutil
 import subprocess

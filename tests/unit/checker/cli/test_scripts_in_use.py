@@ -1,7 +1,5 @@
 """A wait is guessed from a mounted script only if the pod may run that script."""
 
-from __future__ import annotations
-
 import pytest
 from support.kubernetes.builder import app, env, probe, read, thing
 

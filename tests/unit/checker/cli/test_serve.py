@@ -1,7 +1,5 @@
 """`clusterproof serve`: an API server for every step of a trace, tested with plain HTTP and with the real kubectl."""
 
-from __future__ import annotations
-
 import json
 import os
 import shutil

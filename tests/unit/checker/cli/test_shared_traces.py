@@ -1,7 +1,5 @@
 """Shared traces: they contain no absolute path, replay in any folder, and notice changed manifests."""
 
-from __future__ import annotations
-
 import json
 import os
 import shutil

@@ -1,7 +1,5 @@
 """`FILE.py` names its system, and a run on a folder does not pass while it skips a specification."""
 
-from __future__ import annotations
-
 import json
 import shlex
 from collections.abc import Callable

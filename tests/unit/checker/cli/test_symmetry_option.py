@@ -1,7 +1,5 @@
 """`--symmetry on|off`, and what the report and the JSON show of it."""
 
-from __future__ import annotations
-
 import json
 
 import pytest

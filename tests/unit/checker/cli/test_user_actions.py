@@ -1,7 +1,5 @@
 """Actions of the user in a check file, for Deployments, StatefulSets, DaemonSets and nodes."""
 
-from __future__ import annotations
-
 from pathlib import Path
 
 import pytest

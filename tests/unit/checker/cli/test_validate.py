@@ -1,7 +1,5 @@
 """`clusterproof validate`: its answers, its files, and what it says about a log that it cannot read."""
 
-from __future__ import annotations
-
 import io
 import json
 import logging

@@ -1,7 +1,5 @@
 """Walk contexts of small systems and constructed counterexamples, for tests of the explorer."""
 
-from __future__ import annotations
-
 from collections.abc import Sequence
 from typing import Any
 

@@ -1,7 +1,5 @@
 """Counterexamples in the example database: what is written and read."""
 
-from __future__ import annotations
-
 import json
 
 import pytest

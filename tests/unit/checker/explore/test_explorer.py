@@ -1,7 +1,5 @@
 """A whole exploration: it can be repeated, keeps its bounds, survives errors, and remembers counterexamples."""
 
-from __future__ import annotations
-
 import signal
 import time
 from typing import Any

@@ -2,8 +2,6 @@
 states, loops, fairness and open obligations.
 """
 
-from __future__ import annotations
-
 import pytest
 from support.systems.deep_moments import cleaner, feud
 from support.systems.small import (

@@ -1,7 +1,5 @@
 """Which step a schedule takes, and the mixes that Hypothesis draws."""
 
-from __future__ import annotations
-
 import random
 from collections import Counter
 from itertools import pairwise

@@ -1,7 +1,5 @@
 """Shortening a counterexample for readers: fewer steps, fewer faults, fewer changes of lane, and the first objects."""
 
-from __future__ import annotations
-
 import time
 from typing import Any, NewType
 

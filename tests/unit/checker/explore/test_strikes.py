@@ -1,7 +1,5 @@
 """Aimed walks let an own fault strike between two writes of an own process, and then leave the damage alone."""
 
-from __future__ import annotations
-
 import random
 
 import pytest

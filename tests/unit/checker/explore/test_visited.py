@@ -1,7 +1,5 @@
 """The states that walks have visited, and the estimated number of others."""
 
-from __future__ import annotations
-
 import random
 
 import pytest

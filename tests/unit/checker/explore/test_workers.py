@@ -1,7 +1,5 @@
 """A random search on several cores: it has the results of one core, also if a process dies."""
 
-from __future__ import annotations
-
 import os
 import sys
 import time

@@ -1,7 +1,5 @@
 """Fixes as edits: the requests for the API server, and the file in which a report shows them."""
 
-from __future__ import annotations
-
 from typing import Any
 
 import attrs

@@ -1,7 +1,5 @@
 """The assumed clusters are those of the table in docs/reference/configuration.md."""
 
-from __future__ import annotations
-
 import pytest
 from support.kubernetes.builder import apart, as_text, workload
 

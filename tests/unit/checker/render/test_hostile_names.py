@@ -1,7 +1,5 @@
 """Names with markup, terminal codes or special characters of a format are harmless in every output."""
 
-from __future__ import annotations
-
 import json
 import re
 import xml.etree.ElementTree as ET

@@ -1,7 +1,5 @@
 """Pages for browsers: a single file that loads nothing, in which every text stays text."""
 
-from __future__ import annotations
-
 import json
 import re
 from base64 import b64encode

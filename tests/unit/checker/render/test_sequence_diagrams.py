@@ -1,7 +1,5 @@
 """Traces follow each message of a network, and three formats draw it as an arrow."""
 
-from __future__ import annotations
-
 import json
 import subprocess
 from typing import Any, NewType

@@ -1,7 +1,5 @@
 """The picture and the file of a shortage."""
 
-from __future__ import annotations
-
 from xml.etree.ElementTree import fromstring
 
 import pytest

@@ -1,7 +1,5 @@
 """The picture of a specification's trace, its state graph, and its display in a notebook."""
 
-from __future__ import annotations
-
 import re
 from base64 import b64decode
 from typing import Any

@@ -1,7 +1,5 @@
 """Every test has an empty repository as its current folder, and may serve files on 127.0.0.1."""
 
-from __future__ import annotations
-
 import hashlib
 import threading
 from collections.abc import Iterator

@@ -1,7 +1,5 @@
 """Small repositories for tests: manifests, charts, and objects of Flux and Argo CD."""
 
-from __future__ import annotations
-
 import json
 import shutil
 from pathlib import Path

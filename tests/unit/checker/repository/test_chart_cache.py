@@ -1,7 +1,5 @@
 """Each version of a chart is downloaded once, from a Helm repository or an OCI registry, and kept in a cache."""
 
-from __future__ import annotations
-
 import hashlib
 import io
 import json

@@ -1,7 +1,5 @@
 """The ranges of chart versions mean what they mean to Helm."""
 
-from __future__ import annotations
-
 import subprocess
 
 import pytest

@@ -1,7 +1,5 @@
 """Nothing that a repository deploys is passed over in silence, and nothing is counted twice."""
 
-from __future__ import annotations
-
 import os
 from pathlib import Path
 

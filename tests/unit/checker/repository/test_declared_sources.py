@@ -1,7 +1,5 @@
 """A check file says what is deployed."""
 
-from __future__ import annotations
-
 import json
 from pathlib import Path
 

@@ -1,7 +1,5 @@
 """What `clusterproof drill` says about a repository."""
 
-from __future__ import annotations
-
 import json
 from pathlib import Path
 

@@ -1,7 +1,5 @@
 """A folder with Nodes and running Pods is one cluster."""
 
-from __future__ import annotations
-
 import json
 from pathlib import Path
 

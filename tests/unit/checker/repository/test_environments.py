@@ -1,7 +1,5 @@
 """Which folders of a repository are read: one environment, and no fixtures."""
 
-from __future__ import annotations
-
 import pytest
 from unit.checker.repository.repositories import chart, deployed, needs_helm, omitted, read, replicas, workload
 

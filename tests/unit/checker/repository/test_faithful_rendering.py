@@ -1,7 +1,5 @@
 """A unit has the objects that Helm, kustomize, Flux or Argo CD would deploy, or says what it does not understand."""
 
-from __future__ import annotations
-
 import base64
 import json
 import subprocess

@@ -1,7 +1,5 @@
 """What the objects of Flux and Argo CD deploy."""
 
-from __future__ import annotations
-
 import subprocess
 from pathlib import Path
 

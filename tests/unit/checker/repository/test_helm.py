@@ -1,7 +1,5 @@
 """Charts, rendered with the real helm."""
 
-from __future__ import annotations
-
 import json
 import subprocess
 from pathlib import Path

@@ -1,7 +1,5 @@
 """The variables of a template lead to the value that sets a field, or to no value if that is uncertain."""
 
-from __future__ import annotations
-
 import pytest
 from unit.checker.repository.repositories import chart, needs_helm, place, read, replicas, workload
 

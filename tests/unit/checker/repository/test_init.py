@@ -1,7 +1,5 @@
 """`clusterproof init` writes a file that says what a guess has found."""
 
-from __future__ import annotations
-
 import io
 import sys
 from pathlib import Path

@@ -1,7 +1,5 @@
 """What `clusterproof init --workflow` writes runs as it is, and its screen says what is not checked."""
 
-from __future__ import annotations
-
 import shlex
 import shutil
 import subprocess

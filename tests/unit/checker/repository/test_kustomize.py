@@ -1,7 +1,5 @@
 """Kustomizations, built with the real kustomize."""
 
-from __future__ import annotations
-
 from pathlib import Path
 
 import pytest

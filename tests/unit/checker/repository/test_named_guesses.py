@@ -1,7 +1,5 @@
 """A guess keeps together what belongs together, and the screen says no more than the files show."""
 
-from __future__ import annotations
-
 from pathlib import Path
 
 import pytest

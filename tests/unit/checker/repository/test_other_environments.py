@@ -1,7 +1,5 @@
 """What Flux or Argo CD deploy to another cluster is neither read nor called undeployed."""
 
-from __future__ import annotations
-
 from pathlib import Path
 
 import pytest

@@ -1,7 +1,5 @@
 """The trace of a check that could not read everything becomes a test, which never passes for what it cannot read."""
 
-from __future__ import annotations
-
 import runpy
 from contextlib import chdir
 from pathlib import Path

@@ -1,7 +1,5 @@
 """Lists of files and plain folders are read as kustomize, Flux and Argo CD read them."""
 
-from __future__ import annotations
-
 import json
 import subprocess
 from pathlib import Path

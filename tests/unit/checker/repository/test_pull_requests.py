@@ -1,7 +1,5 @@
 """`drill --from` accounts for every changed file, in every environment, as Flux, Argo CD and Helm would apply it."""
 
-from __future__ import annotations
-
 import json
 from pathlib import Path
 

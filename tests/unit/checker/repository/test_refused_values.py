@@ -1,7 +1,5 @@
 """Values that are no mapping are refused with their place, however they reach Helm."""
 
-from __future__ import annotations
-
 import pytest
 from support.harness.commands import run_command
 from unit.checker.repository.repositories import (

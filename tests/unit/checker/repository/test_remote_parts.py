@@ -1,7 +1,5 @@
 """A guess answers for the repository's own workloads, and gives no answer if all of them need a download."""
 
-from __future__ import annotations
-
 from pathlib import Path
 
 import pytest

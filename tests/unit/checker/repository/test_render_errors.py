@@ -1,7 +1,5 @@
 """A source that does not render gets a warning from a check, and an error if the change has broken it."""
 
-from __future__ import annotations
-
 import pytest
 from support.harness.commands import run_command
 from support.harness.effort import only_if_full

@@ -1,7 +1,5 @@
 """The values of Secrets appear in no output."""
 
-from __future__ import annotations
-
 import base64
 import json
 import time

@@ -1,7 +1,5 @@
 """A build of kustomize is reused within a run, but only for the same files."""
 
-from __future__ import annotations
-
 from unit.checker.repository.repositories import deployed, needs_kustomize, workload, write
 
 from clusterproof.checker.repository.kustomize_origins import Origins

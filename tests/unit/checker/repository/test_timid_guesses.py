@@ -1,7 +1,5 @@
 """Without a check file, a guess is called a guess, and side files neither fail the run nor become its answer."""
 
-from __future__ import annotations
-
 import pytest
 from unit.checker.repository.repositories import (
     ARGO,

@@ -1,7 +1,5 @@
 """The last line of every report counts the unread parts, and `--fetch` is advised only where it would read them."""
 
-from __future__ import annotations
-
 import re
 from pathlib import Path
 

@@ -1,7 +1,5 @@
 """A guess neither fails nor warns for files that only it has put together."""
 
-from __future__ import annotations
-
 from pathlib import Path
 
 import pytest

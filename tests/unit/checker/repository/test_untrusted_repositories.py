@@ -1,7 +1,5 @@
 """A repository reads no file outside itself, makes no request, and cannot exhaust the machine."""
 
-from __future__ import annotations
-
 import io
 import json
 import os

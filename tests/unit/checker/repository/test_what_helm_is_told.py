@@ -1,7 +1,5 @@
 """Helm has no cluster here. It is told the version and the revision, and reports name what it cannot look up."""
 
-from __future__ import annotations
-
 import os
 import subprocess
 from pathlib import Path

@@ -1,7 +1,5 @@
 """Bases, trials, folders of Flux and copies in Argo CD neither add to what is deployed, nor hide it."""
 
-from __future__ import annotations
-
 from pathlib import Path
 
 import pytest

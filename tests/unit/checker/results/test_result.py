@@ -1,7 +1,5 @@
 """The result of a check, and its JSON."""
 
-from __future__ import annotations
-
 import json
 
 import attrs

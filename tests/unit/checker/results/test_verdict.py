@@ -1,7 +1,5 @@
 """Verdicts, how they combine, and exit codes."""
 
-from __future__ import annotations
-
 import doctest
 from itertools import combinations_with_replacement
 

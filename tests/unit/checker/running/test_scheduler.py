@@ -1,7 +1,5 @@
 """How a list of searches shares its time and its processes. The searches are made up, and so is the clock."""
 
-from __future__ import annotations
-
 import os
 import pickle
 import signal

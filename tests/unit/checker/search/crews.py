@@ -1,7 +1,5 @@
 """Small systems whose ids are the keys of a Table, start with different values, and come from no pool."""
 
-from __future__ import annotations
-
 from collections.abc import Callable
 from typing import Any, NewType
 

@@ -1,7 +1,5 @@
 """Ids of Maps that a system calls alike: the answers are those of a search that merges nothing."""
 
-from __future__ import annotations
-
 import random
 from collections import Counter
 from typing import Any, NewType

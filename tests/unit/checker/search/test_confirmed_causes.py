@@ -1,7 +1,5 @@
 """A cause is stated in a state that confirms it, and not in a similar state that does not."""
 
-from __future__ import annotations
-
 from types import SimpleNamespace
 
 import pytest

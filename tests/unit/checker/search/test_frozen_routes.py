@@ -1,7 +1,5 @@
 """Routes are called frozen only if the control plane has stopped before a write that would mend them."""
 
-from __future__ import annotations
-
 import pytest
 from support.kubernetes.clusters import after, changed, deployment, service, small_system, without
 

@@ -1,7 +1,5 @@
 """The graph: what it stores, what it refuses, and unexpanded states."""
 
-from __future__ import annotations
-
 import pytest
 from hypothesis import given
 from support.strategies.graphs import explore, graphs

@@ -1,7 +1,5 @@
 """The type of each part of a value decides whether it is an id, also if ids are numbers."""
 
-from __future__ import annotations
-
 from typing import Annotated, Any, NamedTuple, NewType
 
 import pytest

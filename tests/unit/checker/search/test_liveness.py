@@ -1,7 +1,5 @@
 """Liveness: known wrong answers of other checkers, and what a counterexample shows."""
 
-from __future__ import annotations
-
 import pytest
 from hypothesis import given
 from support.strategies.graphs import explore, graphs, promises, state_sets

@@ -1,7 +1,5 @@
 """Strongly connected components: which exist, in which of them a fair run can stay, and large graphs."""
 
-from __future__ import annotations
-
 import pytest
 from hypothesis import given
 from support.strategies.graphs import explore, graphs, promises

@@ -1,7 +1,5 @@
 """How much memory a search may take, as Linux reports it."""
 
-from __future__ import annotations
-
 import sys
 from pathlib import Path
 

@@ -1,7 +1,5 @@
 """Independent tasks in several processes."""
 
-from __future__ import annotations
-
 import os
 import signal
 import subprocess

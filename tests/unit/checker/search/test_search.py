@@ -1,7 +1,5 @@
 """The breadth-first search: counts, shortest paths, stopping, and progress."""
 
-from __future__ import annotations
-
 import signal
 
 import pytest

@@ -1,7 +1,5 @@
 """Several searches of one system: no counterexample is forgotten, and a contradiction is an ERROR."""
 
-from __future__ import annotations
-
 import attrs
 import pytest
 from support.harness.evidence import giving

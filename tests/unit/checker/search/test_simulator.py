@@ -1,7 +1,5 @@
 """What callers of the simulator rely on: draws, orders, watchers, marks, limits, and independence of other worlds."""
 
-from __future__ import annotations
-
 import multiprocessing
 from typing import NewType
 

@@ -1,7 +1,5 @@
 """Declared symmetry is checked."""
 
-from __future__ import annotations
-
 import random
 from typing import NewType
 

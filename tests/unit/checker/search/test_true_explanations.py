@@ -1,7 +1,5 @@
 """The blame and the captions of a cluster's counterexample say only what is true of its cause."""
 
-from __future__ import annotations
-
 from typing import Any
 
 import pytest

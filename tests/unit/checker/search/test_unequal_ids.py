@@ -1,7 +1,5 @@
 """Ids that start with different values are merged if no action takes them from a pool; the answers stay the same."""
 
-from __future__ import annotations
-
 from collections import Counter
 from typing import Any
 

@@ -1,7 +1,5 @@
 """Comparing an engine with the reference engine on a user's system: equal results pass, and differences are named."""
 
-from __future__ import annotations
-
 from typing import Any
 
 import attrs

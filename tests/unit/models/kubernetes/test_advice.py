@@ -1,7 +1,5 @@
 """Advice works: who changes the manifests exactly as an explanation says gets no finding any more."""
 
-from __future__ import annotations
-
 from typing import Any
 
 import pytest

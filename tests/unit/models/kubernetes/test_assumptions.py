@@ -1,7 +1,5 @@
 """The assumptions of a verdict, which also list parts of a manifest that the model ignores."""
 
-from __future__ import annotations
-
 import pytest
 from support.harness.notices import texts
 from support.kubernetes import builder

@@ -3,8 +3,6 @@
 Source: pkg/controller/podautoscaler, https://kubernetes.io/docs/tasks/run-application/horizontal-pod-autoscale/
 """
 
-from __future__ import annotations
-
 from functools import cache
 from typing import Any
 

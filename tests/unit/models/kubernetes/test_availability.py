@@ -1,7 +1,5 @@
 """Whether a Service answers: every running node must have rules that lead to a listening pod."""
 
-from __future__ import annotations
-
 from functools import cache
 
 import pytest

@@ -3,8 +3,6 @@
 Source: staging/src/k8s.io/client-go/tools/leaderelection; kubeadm's static pods
 """
 
-from __future__ import annotations
-
 from functools import cache
 
 import pytest

@@ -1,7 +1,5 @@
 """`controller_system`: the inputs that it refuses, and the pods and watches that it needs."""
 
-from __future__ import annotations
-
 import random
 from functools import partial
 

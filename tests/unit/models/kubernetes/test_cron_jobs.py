@@ -3,8 +3,6 @@
 Source: pkg/controller/cronjob, https://kubernetes.io/docs/concepts/workloads/controllers/cron-jobs/
 """
 
-from __future__ import annotations
-
 from functools import cache
 
 import pytest

@@ -1,7 +1,5 @@
 """Custom controllers: their queue and watches, one write per call, and what a crash loses."""
 
-from __future__ import annotations
-
 from collections.abc import Callable
 from typing import Any
 

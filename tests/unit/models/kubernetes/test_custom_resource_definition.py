@@ -1,7 +1,5 @@
 """Reading a CustomResourceDefinition, and the objects of its kind."""
 
-from __future__ import annotations
-
 import pytest
 from support.kubernetes.custom_controllers import definition
 from support.kubernetes.texts import load_document_texts

@@ -3,8 +3,6 @@
 Source: pkg/controller/daemon, https://kubernetes.io/docs/concepts/workloads/controllers/daemonset/
 """
 
-from __future__ import annotations
-
 from functools import cache
 
 import pytest

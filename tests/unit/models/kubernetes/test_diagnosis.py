@@ -1,7 +1,5 @@
 """The explanation of a violation in a cluster says what happened, and which field to change."""
 
-from __future__ import annotations
-
 from typing import Any
 
 import pytest

@@ -3,8 +3,6 @@
 Source: pkg/controller/disruption/disruption.go, pkg/registry/core/pod/storage/eviction.go
 """
 
-from __future__ import annotations
-
 from functools import cache
 
 import pytest

@@ -1,7 +1,5 @@
 """Equal pods: of several placements that only exchange them, exactly one is checked."""
 
-from __future__ import annotations
-
 from collections import Counter
 from collections.abc import Iterable
 from typing import Any

@@ -1,7 +1,5 @@
 """A finding without a known cause still says what goes wrong."""
 
-from __future__ import annotations
-
 import pytest
 from support.kubernetes.clusters import deployment, running_cluster
 

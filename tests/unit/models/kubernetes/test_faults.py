@@ -1,7 +1,5 @@
 """What each fault stops, and what repairs it."""
 
-from __future__ import annotations
-
 from functools import cache
 
 import pytest

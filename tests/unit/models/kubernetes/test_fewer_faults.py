@@ -1,7 +1,5 @@
 """Counterexamples without faults that are no cause."""
 
-from __future__ import annotations
-
 import pytest
 from support.kubernetes.clusters import deployment, service, small_system
 

@@ -3,8 +3,6 @@
 Source: pkg/controller/garbagecollector/garbagecollector.go, pkg/controller/controller_ref_manager.go
 """
 
-from __future__ import annotations
-
 from functools import cache
 
 import pytest

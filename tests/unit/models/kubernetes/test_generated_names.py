@@ -1,7 +1,5 @@
 """The names that the model gives to pods and ReplicaSets never collide with other objects of the manifests."""
 
-from __future__ import annotations
-
 import pytest
 from support.kubernetes.group_manifests import workload
 from support.kubernetes.texts import load_document_texts

@@ -1,7 +1,5 @@
 """Which workloads can affect each other, and must be checked together."""
 
-from __future__ import annotations
-
 from itertools import product
 
 import attrs

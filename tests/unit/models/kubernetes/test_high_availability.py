@@ -3,8 +3,6 @@
 Source: https://etcd.io/docs/v3.6/faq/ (size of a quorum); staging/src/k8s.io/client-go/tools/leaderelection
 """
 
-from __future__ import annotations
-
 from functools import cache
 
 import pytest

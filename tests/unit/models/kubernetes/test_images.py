@@ -1,7 +1,5 @@
 """Which containers start while the registry is away or its images are broken."""
 
-from __future__ import annotations
-
 import pytest
 from support.kubernetes.builder import app
 from support.kubernetes.clusters import manifests, topology

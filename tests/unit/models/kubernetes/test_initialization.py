@@ -3,8 +3,6 @@
 Source: https://kubernetes.io/docs/concepts/workloads/pods/init-containers/
 """
 
-from __future__ import annotations
-
 from functools import cache
 
 import pytest

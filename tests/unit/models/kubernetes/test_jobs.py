@@ -3,8 +3,6 @@
 Source: pkg/controller/job, https://kubernetes.io/docs/concepts/workloads/controllers/job/
 """
 
-from __future__ import annotations
-
 from functools import cache
 from typing import Any
 

@@ -3,8 +3,6 @@
 Source: staging/src/k8s.io/kubectl/pkg
 """
 
-from __future__ import annotations
-
 import pytest
 from support.kubernetes.clusters import (
     CONTROL_PLANE,

@@ -3,8 +3,6 @@
 Source: pkg/kubelet/kubelet.go, pkg/kubelet/kuberuntime/kuberuntime_manager.go
 """
 
-from __future__ import annotations
-
 from functools import cache
 
 import pytest

@@ -1,7 +1,5 @@
 """In which clusters a proof lets pods stop last."""
 
-from __future__ import annotations
-
 import attrs
 import pytest
 from support.kubernetes.clusters import (

@@ -4,8 +4,6 @@ name of the object that exceeds the limit.
 
 # ruff: noqa: E501  (messages are one line)
 
-from __future__ import annotations
-
 import pytest
 from support.kubernetes import builder
 from support.kubernetes.texts import load_document_texts

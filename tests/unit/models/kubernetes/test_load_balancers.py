@@ -1,7 +1,5 @@
 """For how long requests fail while proxies and load balancers learn of changes."""
 
-from __future__ import annotations
-
 from itertools import pairwise
 from math import inf
 

@@ -3,8 +3,6 @@
 Source: https://etcd.io/docs/v3.6/op-guide/failures/, https://etcd.io/docs/v3.6/op-guide/runtime-configuration/
 """
 
-from __future__ import annotations
-
 from typing import Any
 
 import pytest

@@ -4,8 +4,6 @@ Source: pkg/controller/podgc/gc_controller.go, pkg/kubelet/kubelet_node_status.g
 https://kubernetes.io/docs/concepts/cluster-administration/node-shutdown/#non-graceful-node-shutdown
 """
 
-from __future__ import annotations
-
 from functools import cache
 from typing import Any
 

@@ -1,7 +1,5 @@
 """A container whose ConfigMap or Secret lacks a key waits with CreateContainerConfigError."""
 
-from __future__ import annotations
-
 import pytest
 from support.kubernetes.clusters import config_map, deployment, small_system
 

@@ -1,7 +1,5 @@
 """In which scopes independent groups of workloads may notice each other's timers."""
 
-from __future__ import annotations
-
 import pytest
 from support.kubernetes.builder import app, probe
 from support.kubernetes.group_manifests import autoscaler, workload

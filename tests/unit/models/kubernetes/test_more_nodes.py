@@ -1,7 +1,5 @@
 """The nodes that a trial adds."""
 
-from __future__ import annotations
-
 from clusterproof.models.kubernetes.api import NodeSpec, Taint, Topology
 from clusterproof.models.kubernetes.api.topology import HOSTNAME, OtherPod
 from clusterproof.models.kubernetes.explain.catalogue.fix import MoreNodes

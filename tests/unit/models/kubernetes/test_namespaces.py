@@ -3,8 +3,6 @@
 Source: pkg/controller/namespace/deletion, apiserver/pkg/admission/plugin/namespace/lifecycle
 """
 
-from __future__ import annotations
-
 from functools import cache
 from typing import Any
 

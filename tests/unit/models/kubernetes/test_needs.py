@@ -1,7 +1,5 @@
 """Pods that need a Service: their probes fail and they do not start while it is away."""
 
-from __future__ import annotations
-
 import pytest
 from support.harness.notices import texts
 from support.kubernetes.builder import app, init, probe

@@ -3,8 +3,6 @@
 Source: pkg/controller/nodelifecycle/node_lifecycle_controller.go
 """
 
-from __future__ import annotations
-
 from functools import cache
 
 import pytest

@@ -1,7 +1,5 @@
 """The picture of a cluster: what really runs, beside what kubectl shows."""
 
-from __future__ import annotations
-
 from functools import cache
 
 import pytest

@@ -3,8 +3,6 @@
 Source: https://kubernetes.io/docs/concepts/scheduling-eviction/assign-pod-node/
 """
 
-from __future__ import annotations
-
 import pytest
 from support.kubernetes.clusters import (
     WORKER,

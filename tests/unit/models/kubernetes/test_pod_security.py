@@ -3,8 +3,6 @@
 Source: https://kubernetes.io/docs/concepts/security/pod-security-admission/
 """
 
-from __future__ import annotations
-
 import pytest
 from support.kubernetes.clusters import deployment, pod, running_cluster
 

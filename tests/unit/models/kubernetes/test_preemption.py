@@ -3,8 +3,6 @@
 Source: pkg/scheduler/framework/preemption/preemption.go
 """
 
-from __future__ import annotations
-
 import pytest
 from support.kubernetes.clusters import (
     WORKER,

@@ -4,8 +4,6 @@ others.
 Source: pkg/kubelet/prober, https://kubernetes.io/docs/concepts/configuration/liveness-readiness-startup-probes/
 """
 
-from __future__ import annotations
-
 from functools import cache
 
 import pytest

@@ -3,8 +3,6 @@
 Source: plugin/pkg/admission/resourcequota, pkg/controller/resourcequota
 """
 
-from __future__ import annotations
-
 from functools import cache
 from typing import Any
 

@@ -1,7 +1,5 @@
 """A workload that admission refuses does not exist, and that is no proof of what it should do."""
 
-from __future__ import annotations
-
 from pathlib import Path
 from typing import Any
 

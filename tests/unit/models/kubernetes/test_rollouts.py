@@ -3,8 +3,6 @@
 Source: pkg/controller/deployment/{progress,sync}.go, polymorphichelpers/rollback.go
 """
 
-from __future__ import annotations
-
 from functools import cache
 
 import attrs

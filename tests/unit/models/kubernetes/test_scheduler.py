@@ -3,8 +3,6 @@
 Source: pkg/scheduler/schedule_one.go
 """
 
-from __future__ import annotations
-
 from functools import cache
 
 import pytest

@@ -3,8 +3,6 @@
 Source: pkg/scheduler/schedule_one.go (schedulePod)
 """
 
-from __future__ import annotations
-
 from collections.abc import Mapping
 from typing import Any
 

@@ -1,7 +1,5 @@
 """The property service-available: gaps without duration are no outage, and an endless outage is found, too."""
 
-from __future__ import annotations
-
 from typing import Any
 
 import attrs

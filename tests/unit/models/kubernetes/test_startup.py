@@ -1,7 +1,5 @@
 """Containers listen some time after their start, whatever their probes say."""
 
-from __future__ import annotations
-
 import pytest
 from support.kubernetes.clusters import (
     WORKER,

@@ -3,8 +3,6 @@
 Source: pkg/controller/statefulset, https://kubernetes.io/docs/concepts/workloads/controllers/statefulset/
 """
 
-from __future__ import annotations
-
 from functools import cache
 
 import pytest

@@ -1,7 +1,5 @@
 """The table of versions: known versions, refused ones, and differences between releases."""
 
-from __future__ import annotations
-
 import pytest
 
 from clusterproof.models.kubernetes.api.versions import CHANGED_IN, Difference, accepted_version, has

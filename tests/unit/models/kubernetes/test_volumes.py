@@ -3,8 +3,6 @@
 Source: https://kubernetes.io/docs/concepts/storage/persistent-volumes/
 """
 
-from __future__ import annotations
-
 from typing import Any
 
 import pytest

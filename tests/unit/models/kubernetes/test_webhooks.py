@@ -3,8 +3,6 @@
 Source: https://kubernetes.io/docs/reference/access-authn-authz/extensible-admission-controllers/
 """
 
-from __future__ import annotations
-
 from functools import cache
 from typing import Any
 

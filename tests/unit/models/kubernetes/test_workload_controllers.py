@@ -3,8 +3,6 @@
 Source: pkg/controller/deployment, pkg/controller/replicaset, pkg/controller/garbagecollector
 """
 
-from __future__ import annotations
-
 from functools import cache
 
 import pytest

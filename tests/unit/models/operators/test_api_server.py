@@ -1,7 +1,5 @@
 """The model of the API server, where no comparison with a real one covers it."""
 
-from __future__ import annotations
-
 import copy
 
 import pytest

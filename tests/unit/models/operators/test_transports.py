@@ -1,7 +1,5 @@
 """Unmodified clients talk to the model of the API server, and to nothing else."""
 
-from __future__ import annotations
-
 import asyncio
 import os
 import socket

@@ -3,8 +3,6 @@
 Without events, a drain beside a certain wait is UNDETERMINED unless the setting is on.
 """
 
-from __future__ import annotations
-
 from collections.abc import Sequence
 from typing import Any
 

@@ -1,7 +1,5 @@
 """Finds the dependencies that containers name. Probes and init containers give certain ones, settings give guesses."""
 
-from __future__ import annotations
-
 import re
 from collections import defaultdict
 from collections.abc import Collection, Iterator, Mapping, Sequence

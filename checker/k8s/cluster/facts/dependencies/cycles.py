@@ -3,8 +3,6 @@
 In a check, only `all-pods-restart` follows them. The other events ignore them, and their cells read `PROVED, but`.
 """
 
-from __future__ import annotations
-
 from collections.abc import Mapping, Sequence
 from functools import cache, partial
 

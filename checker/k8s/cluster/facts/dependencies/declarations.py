@@ -1,7 +1,5 @@
 """Reads declared dependencies: an annotation of a workload, or `needs` in a check file."""
 
-from __future__ import annotations
-
 import re
 from collections.abc import Iterator, Mapping
 

@@ -1,7 +1,5 @@
 """A dependency of a workload on a Service, with its purpose and its evidence."""
 
-from __future__ import annotations
-
 from enum import Enum
 
 from clusterproof.checker.k8s.cluster.facts.dependencies.destinations import Destination

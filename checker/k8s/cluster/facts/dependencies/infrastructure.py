@@ -1,7 +1,5 @@
 """The Services that a workload needs without naming them: DNS, admission webhooks, and a registry in the cluster."""
 
-from __future__ import annotations
-
 import re
 from collections.abc import Iterable, Iterator, Mapping
 

@@ -1,7 +1,5 @@
 """Turns certain dependencies of probes and of start-up into the needs that the model simulates."""
 
-from __future__ import annotations
-
 import re
 from collections import defaultdict
 from collections.abc import Mapping

@@ -1,7 +1,5 @@
 """Guesses dependencies from names: `orders` uses `orders-db`, even if no manifest names that host."""
 
-from __future__ import annotations
-
 import re
 from collections.abc import Collection, Iterator, Mapping
 

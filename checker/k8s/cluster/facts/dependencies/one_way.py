@@ -1,7 +1,5 @@
 """Finds the waits of workloads for each other that lie on no cycle, so that one side can be proved before the other."""
 
-from __future__ import annotations
-
 from collections.abc import Collection, Iterator, Sequence
 from enum import Enum
 

@@ -4,8 +4,6 @@
 caveat `guessed-wait`. A guess never refutes, and `nothing` rejects it.
 """
 
-from __future__ import annotations
-
 import re
 from collections.abc import Iterator
 

@@ -1,7 +1,5 @@
 """Writes guessed dependencies as a check file, in which the user confirms or rejects them."""
 
-from __future__ import annotations
-
 from collections.abc import Iterable, Iterator, Sequence
 
 from clusterproof.checker.k8s.cluster.facts.dependencies.declarations import NOTHING, QUORUM

@@ -4,8 +4,6 @@ Charts often put the scripts of several workloads into one ConfigMap. A script t
 from a proof, so it is left out only if the pod chooses other scripts of that volume, and nothing can mean this one.
 """
 
-from __future__ import annotations
-
 import re
 from collections.abc import Iterable, Iterator, Sequence
 from fnmatch import fnmatchcase

@@ -4,8 +4,6 @@ Sources: Jaeger's query API (/api/dependencies), and the metrics of the OpenTele
 connector, which Grafana Tempo has, too.
 """
 
-from __future__ import annotations
-
 import json
 import re
 from collections import defaultdict

@@ -1,7 +1,5 @@
 """Finds what a check assumes although the manifests contradict it: connections, needed Services and certificates."""
 
-from __future__ import annotations
-
 import time
 from collections.abc import Collection, Iterator, Sequence
 from functools import cached_property

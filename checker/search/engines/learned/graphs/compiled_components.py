@@ -4,8 +4,6 @@ This is `search/graphs/strongly_connected.py` with arrays in place of sets. Only
 that contain an edge.
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterable
 from typing import NamedTuple
 from weakref import WeakKeyDictionary

@@ -4,8 +4,6 @@ Sets of states are masks with one byte for each state. A symmetry quotient is re
 for different actions.
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterator, Mapping
 from itertools import islice
 

@@ -1,7 +1,5 @@
 """The search for a loop inside a fair component of millions of states, in compiled code."""
 
-from __future__ import annotations
-
 from typing import NamedTuple
 
 import numpy as np

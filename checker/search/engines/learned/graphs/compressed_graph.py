@@ -7,8 +7,6 @@
 ([(7, 1)], 2)
 """
 
-from __future__ import annotations
-
 from collections.abc import Callable, Iterable, Iterator
 from functools import reduce
 from typing import Any, NamedTuple

@@ -1,7 +1,5 @@
 """The distances of states from the initial states, by breadth-first search."""
 
-from __future__ import annotations
-
 import numpy as np
 from numpy.typing import NDArray
 

@@ -3,8 +3,6 @@
 This is `search/graphs/strongly_connected.py` with arrays in place of sets and bitmasks, because labels may be many.
 """
 
-from __future__ import annotations
-
 from collections.abc import Mapping
 from typing import NamedTuple
 

@@ -15,8 +15,6 @@ only in the others raises `UnreachedLoopError`.
 Every violation is searched again from a reachable state, to get a real counterexample.
 """
 
-from __future__ import annotations
-
 from collections.abc import Hashable, Iterator, Mapping
 
 import numpy as np

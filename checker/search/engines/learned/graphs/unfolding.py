@@ -6,8 +6,6 @@ edges belong to different renamings: pod `a` before such an edge is not pod `a` 
 renamed edges shows whether a label is always enabled, and whether it is taken.
 """
 
-from __future__ import annotations
-
 from array import array
 from collections.abc import Hashable, Iterable, Sequence
 from typing import Protocol

@@ -1,7 +1,5 @@
 """Divides actions that choose among the members of a set into parts that are learned separately: see `action_parts`."""
 
-from __future__ import annotations
-
 import random
 
 import attrs

@@ -4,8 +4,6 @@ Values, columns and leaves are numbered in the order of their first occurrence, 
 it is enough to store which functions were called on which rows.
 """
 
-from __future__ import annotations
-
 from array import array
 
 import numpy as np

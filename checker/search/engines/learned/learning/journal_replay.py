@@ -1,7 +1,5 @@
 """Rebuilds a learner from its journal, and hashes a learner to verify the result."""
 
-from __future__ import annotations
-
 from collections.abc import Callable, Iterator
 
 import numpy as np

@@ -1,7 +1,5 @@
 """The learner: it calls a function once for each hole in its tree, and adds the result as a path."""
 
-from __future__ import annotations
-
 import math
 from collections import Counter
 from collections.abc import Iterable, Iterator, Sequence

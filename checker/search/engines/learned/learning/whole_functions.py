@@ -1,7 +1,5 @@
 """The pieces that ask a whole function, with every test of the language and of symmetry."""
 
-from __future__ import annotations
-
 from collections.abc import Sequence
 from typing import Any
 

@@ -4,8 +4,6 @@ The loops do not know the meaning of a state: every argument is a number, an arr
 divided into *parts*, which threads run in parallel; its last argument is the number of the part.
 """
 
-from __future__ import annotations
-
 from typing import NamedTuple
 
 import numpy as np

@@ -1,7 +1,5 @@
 """The compiled loops that store new states and the edges of the graph."""
 
-from __future__ import annotations
-
 import numpy as np
 from numpy.typing import NDArray
 

@@ -3,8 +3,6 @@
 orbits/keys.py defines the fingerprint. These functions update it with the writes of a step, and undo the update.
 """
 
-from __future__ import annotations
-
 from typing import Any, NamedTuple
 
 import numpy as np

@@ -3,8 +3,6 @@
 All these trees are in one hash table, because a node may have a child for any of a million values.
 """
 
-from __future__ import annotations
-
 from typing import NamedTuple
 
 import numpy as np

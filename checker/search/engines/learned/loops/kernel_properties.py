@@ -1,7 +1,5 @@
 """The compiled loops that evaluate properties on states and steps."""
 
-from __future__ import annotations
-
 from typing import NamedTuple
 
 import numpy as np

@@ -9,8 +9,6 @@ Every order gives a correct fingerprint. If the tied ids are not equivalent, an 
 needs at least five unordered and five sorted ids, in two cycles of different length.
 """
 
-from __future__ import annotations
-
 from typing import NamedTuple
 
 import numpy as np

@@ -1,7 +1,5 @@
 """The compiled successor generation: it walks the trees of each row, and updates fingerprints with the writes."""
 
-from __future__ import annotations
-
 import numpy as np
 from numpy.typing import NDArray
 

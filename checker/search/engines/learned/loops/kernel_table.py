@@ -3,8 +3,6 @@
 Buckets follow the order of fingerprints, so each thread can own a contiguous range of the table.
 """
 
-from __future__ import annotations
-
 import numpy as np
 from numpy.typing import NDArray
 

@@ -4,8 +4,6 @@ A folder belongs to one version of Python, numba, llvmlite and numpy, so equal e
 Each file begins with a checksum of the rest.
 """
 
-from __future__ import annotations
-
 import hashlib
 import importlib
 import os

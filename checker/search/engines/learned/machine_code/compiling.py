@@ -4,8 +4,6 @@ Each function gets a wrapper that takes a pointer to words (see `machine_code.sh
 them. The result needs neither Python nor numba at run time, so it can be cached and shipped.
 """
 
-from __future__ import annotations
-
 from collections.abc import Callable, Iterator, Sequence
 from contextlib import contextmanager
 from types import FunctionType

@@ -4,8 +4,6 @@
 machine code nor numba, the reference engine is used instead.
 """
 
-from __future__ import annotations
-
 import ctypes
 from collections.abc import Callable, Iterator, Sequence
 from functools import cached_property
@@ -27,7 +25,7 @@ SUBROUTINES: list[FunctionType] = []
 COMPILER = Path(__file__).with_name("compiling.py")
 """The file that generates machine code. Its text is hashed into the name of every function."""
 
-RESULTS = {"None": 0, "int": 1, "tuple[int, int]": 2}
+RESULTS = {None: 0, int: 1, tuple[int, int]: 2}
 """The allowed return annotations of compiled functions, each with its number of result words."""
 
 

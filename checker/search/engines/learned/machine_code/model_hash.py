@@ -4,8 +4,6 @@ The hash covers the code of functions, and of the functions, classes and constan
 libraries in C; repeating the calls of a checkpoint detects their changes.
 """
 
-from __future__ import annotations
-
 import enum
 import hashlib
 import sys

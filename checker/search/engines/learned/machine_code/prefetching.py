@@ -1,7 +1,5 @@
 """The prefetch instruction for compiled functions. `compiling.py` implements it."""
 
-from __future__ import annotations
-
 from typing import Any
 
 from numpy.typing import NDArray

@@ -4,8 +4,6 @@ It needs neither a compiler nor a particular version of Python. The name of each
 source, so an edited function is not found.
 """
 
-from __future__ import annotations
-
 import ctypes
 import platform
 import sys

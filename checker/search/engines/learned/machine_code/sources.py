@@ -1,7 +1,5 @@
 """The inputs of a function's machine code: its text, the functions that it calls, and the globals that these use."""
 
-from __future__ import annotations
-
 import linecache
 from collections.abc import Iterator
 from numbers import Number

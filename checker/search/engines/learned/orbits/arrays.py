@@ -1,7 +1,5 @@
 """Arranges the keys for the fingerprints of orbits by column, for the compiled loops."""
 
-from __future__ import annotations
-
 from collections.abc import Callable, Sequence
 
 import numpy as np

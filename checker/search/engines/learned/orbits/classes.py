@@ -5,8 +5,6 @@ holds if free ids are equal in everything, because exchanging two of them then c
 classes of pool ids below ensure this.
 """
 
-from __future__ import annotations
-
 import math
 import random
 from collections.abc import Callable, Collection, Iterable, Sequence

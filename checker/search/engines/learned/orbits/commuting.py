@@ -1,7 +1,5 @@
 """Tests that a function commutes with a renaming: on the renamed row, it must give the renamed result."""
 
-from __future__ import annotations
-
 from collections import Counter
 from collections.abc import Collection, Iterable
 from typing import Any

@@ -1,7 +1,5 @@
 """Finds functions that name an interchangeable id, as in `s.pods["web-a"]`. Renamed states do not always show this."""
 
-from __future__ import annotations
-
 from collections.abc import Callable
 from functools import lru_cache
 from types import FunctionType

@@ -4,8 +4,6 @@ Rows with the same leaf may differ in the folded values. So it is not enough tha
 on one of these rows. It has to commute with the term of each id, and each term was evaluated on some row.
 """
 
-from __future__ import annotations
-
 import typing
 from collections import Counter
 from collections.abc import Callable, Iterable, Iterator, Sequence

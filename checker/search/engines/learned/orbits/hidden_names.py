@@ -4,8 +4,6 @@ Three pods in a pool of ten names have 720 renamings, but only six orders. A fun
 a renaming only by the order in which ids are listed, so it is enough that every order gives the same result.
 """
 
-from __future__ import annotations
-
 from collections.abc import Callable, Collection, Iterator, Sequence
 from functools import cache, cached_property
 from itertools import chain, islice, pairwise, product

@@ -14,8 +14,6 @@ If other classes are permuted, each permutation has its own keys (see `value_has
     fingerprint = mixed(sum of the fingerprints of the renamed rows)
 """
 
-from __future__ import annotations
-
 from collections.abc import Callable, Sequence
 from itertools import compress, count
 from operator import gt, ne

@@ -5,8 +5,6 @@ of a token, or a lookup by one of the names, ends the run. So a run that finishe
 names, provided that the ids are listed in the same order. Whatever this file does not know must end the run, too.
 """
 
-from __future__ import annotations
-
 from collections.abc import Callable, ItemsView, Iterator, Mapping, Sequence, ValuesView
 from functools import partial
 from typing import Any, NoReturn, cast

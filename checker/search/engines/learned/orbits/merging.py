@@ -11,8 +11,6 @@ classes. Such classes are *permuted*: the fingerprint hashes the multiset of the
 their permutations. The other classes are unordered or sorted within each of these.
 """
 
-from __future__ import annotations
-
 from collections.abc import Collection, Iterable, Iterator, Sequence
 from itertools import chain, combinations, permutations, product
 from math import factorial, prod

@@ -4,8 +4,6 @@ Other folds may reveal a relation between ids, such as their order, that holds o
 count as reads of the function itself, which is then tested under all renamings of these ids.
 """
 
-from __future__ import annotations
-
 from clusterproof.checker.search.engines.learned.orbits.folded import id_type_of, typed_arguments
 from clusterproof.checker.search.engines.learned.orbits.merging import ids_named
 from clusterproof.checker.search.engines.learned.orbits.relevant_renamings import RelevantRenamings

@@ -1,7 +1,5 @@
 """Verifies that the free ids of a pool are really equal, wherever actions use them."""
 
-from __future__ import annotations
-
 from typing import Any
 
 from attrs import field

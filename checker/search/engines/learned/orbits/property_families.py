@@ -5,8 +5,6 @@ all instances of a property are checked together, as a *family*. If none is viol
 violated, its trace is real; the consequence for the others depends on the family.
 """
 
-from __future__ import annotations
-
 from collections.abc import Collection, Sequence
 from itertools import combinations
 from typing import Any

@@ -4,8 +4,6 @@ Six workers have 720 renamings. But a function that stops at the first busy work
 compares their loads with [1, 2, 0, 0, 1, 2] has 90, if these are the loads.
 """
 
-from __future__ import annotations
-
 from collections import Counter
 from collections.abc import Callable, Collection, Iterator, Mapping
 from contextlib import suppress

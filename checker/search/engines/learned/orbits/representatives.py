@@ -4,8 +4,6 @@ An action that inspects no other id does to b what it would do to a in b's place
 rotations also checks it for b, because the rotations form a group.
 """
 
-from __future__ import annotations
-
 from typing import Any
 
 from attrs import field

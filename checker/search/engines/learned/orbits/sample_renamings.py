@@ -1,7 +1,5 @@
 """The fixed sample of renamings under which functions are tested for symmetry."""
 
-from __future__ import annotations
-
 import random
 from functools import cached_property
 from itertools import permutations

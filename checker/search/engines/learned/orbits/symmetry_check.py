@@ -9,8 +9,6 @@ If a function is declared to ignore names, only some of its evaluations are comp
 A built-in function is not compared at all if its model says that all merged ids are equal.
 """
 
-from __future__ import annotations
-
 from collections import Counter
 from collections.abc import Callable, Iterator, Sequence
 from contextlib import contextmanager

@@ -4,8 +4,6 @@ A renaming does not determine which id a pool uses. If another free id is used, 
 that one; both are free, so nothing else changes.
 """
 
-from __future__ import annotations
-
 from collections.abc import Sequence
 from itertools import combinations
 from typing import Any

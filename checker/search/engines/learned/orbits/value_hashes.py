@@ -4,8 +4,6 @@ A tuple or a record combines the hashes of its parts by position, and a set adds
 set of messages costs one sum.
 """
 
-from __future__ import annotations
-
 from collections.abc import Sequence
 from typing import Any
 

@@ -1,7 +1,5 @@
 """Turns the runs of an action's statement into a leaf: the writes and the next piece for each of its choices."""
 
-from __future__ import annotations
-
 from collections.abc import Callable, Sequence
 from functools import partial
 from typing import Any

@@ -1,7 +1,5 @@
 """The rows on which pieces have to run, in a form in which one loop can take many of them."""
 
-from __future__ import annotations
-
 from collections.abc import Callable, Collection, Sequence
 
 import numpy as np

@@ -4,8 +4,6 @@ Each timer and each deadline has a piece of its own, so no tree depends on all o
 `Compiled.advance_clock`, with which a sample of the steps is compared.
 """
 
-from __future__ import annotations
-
 from collections.abc import Callable, Sequence
 
 import numpy as np

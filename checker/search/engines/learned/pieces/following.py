@@ -1,7 +1,5 @@
 """Follows the pieces of some functions on many rows, and has their holes learned until every result is known."""
 
-from __future__ import annotations
-
 from collections.abc import Callable
 from typing import NamedTuple
 

@@ -1,7 +1,5 @@
 """The pieces for the properties of a refinement. They share the tree of the mapping, and then read only its results."""
 
-from __future__ import annotations
-
 from collections.abc import Sequence
 from typing import Any
 

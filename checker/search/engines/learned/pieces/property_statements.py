@@ -1,7 +1,5 @@
 """Turns the run of a property's statement into a leaf: its claims, and the next piece."""
 
-from __future__ import annotations
-
 from collections.abc import Generator, Iterable, Sequence
 from typing import Any
 

@@ -1,7 +1,5 @@
 """Numbers the values of local variables, so that a register can carry them from one statement to the next."""
 
-from __future__ import annotations
-
 from collections.abc import Callable, Sequence
 from operator import attrgetter
 from typing import Any

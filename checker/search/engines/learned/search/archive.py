@@ -1,7 +1,5 @@
 """Arrays and a header in one file that numpy.load can open. It is written atomically."""
 
-from __future__ import annotations
-
 import json
 import zipfile
 import zlib

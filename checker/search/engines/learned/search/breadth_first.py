@@ -1,7 +1,5 @@
 """Breadth-first search with learned trees, level by level."""
 
-from __future__ import annotations
-
 from contextlib import suppress
 from typing import TYPE_CHECKING
 

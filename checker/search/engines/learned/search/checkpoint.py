@@ -4,8 +4,6 @@ To resume, the engine repeats the calls from which the search learned, and compa
 arrays of the compiled code. Checkpoints of another check or version are refused.
 """
 
-from __future__ import annotations
-
 from pathlib import Path
 from typing import Any
 

@@ -1,7 +1,5 @@
 """The state constraint in the learned engine: only states that satisfy it are expanded."""
 
-from __future__ import annotations
-
 from collections.abc import Sequence
 from typing import Any
 

@@ -3,8 +3,6 @@
 Each loop depends only on the finished loops before it, so the result does not depend on the number of threads.
 """
 
-from __future__ import annotations
-
 import numpy as np
 from attrs import field
 from numpy.typing import NDArray

@@ -1,7 +1,5 @@
 """Estimates the final number of states from the last levels of a search."""
 
-from __future__ import annotations
-
 from collections.abc import Sequence
 from itertools import pairwise
 

@@ -1,7 +1,5 @@
 """The fingerprints of initial states, and the probability of a collision."""
 
-from __future__ import annotations
-
 from typing import Any
 
 import numpy as np

@@ -1,7 +1,5 @@
 """The states that a search has found, as arrays."""
 
-from __future__ import annotations
-
 from collections.abc import Collection, Iterator, Sequence
 from itertools import groupby
 from typing import Any

@@ -1,7 +1,5 @@
 """Expands a level in chunks with the compiled loops, and learns the holes that they find."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 from itertools import groupby
 from operator import itemgetter

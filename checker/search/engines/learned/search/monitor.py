@@ -1,7 +1,5 @@
 """Evaluates properties during a search, and records their claims and the nearest violation of each."""
 
-from __future__ import annotations
-
 from collections.abc import Sequence
 from contextlib import suppress
 from typing import Any

@@ -1,7 +1,5 @@
 """New states that do not fit into memory. They stay in files until their level is complete."""
 
-from __future__ import annotations
-
 from typing import Any
 
 import numpy as np

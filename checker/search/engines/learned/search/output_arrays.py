@@ -1,7 +1,5 @@
 """The arrays that the compiled loops write to, and how they grow."""
 
-from __future__ import annotations
-
 from typing import Any
 
 import numpy as np

@@ -4,8 +4,6 @@ Only the table of fingerprints has to stay in memory, because it is read at rand
 for a counterexample.
 """
 
-from __future__ import annotations
-
 from collections.abc import Callable, Iterator
 from contextlib import contextmanager
 from pathlib import Path

@@ -3,8 +3,6 @@
 A checkpoint contains no values of the model: repeating the calls of the journal shows which value a number stands for.
 """
 
-from __future__ import annotations
-
 from collections.abc import Mapping, Sequence
 from itertools import pairwise
 from typing import Any

@@ -1,7 +1,5 @@
 """What a learned search has found so far. Its loop, its checkpoints and its temporary files all work on this."""
 
-from __future__ import annotations
-
 from collections.abc import Sequence
 from typing import Any
 

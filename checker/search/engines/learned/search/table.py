@@ -1,7 +1,5 @@
 """The size of the hash table, and how it grows without needing twice its memory."""
 
-from __future__ import annotations
-
 import numpy as np
 from numpy.typing import NDArray
 

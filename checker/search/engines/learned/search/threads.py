@@ -1,7 +1,5 @@
 """Runs the parts of compiled loops on threads, which run in parallel because the loops release the GIL."""
 
-from __future__ import annotations
-
 from collections.abc import Callable
 from concurrent.futures import ThreadPoolExecutor
 from typing import Any

@@ -1,7 +1,5 @@
 """The parent pointers of the search: for every state its previous state, and the step between them."""
 
-from __future__ import annotations
-
 from bisect import bisect_right
 
 import numpy as np

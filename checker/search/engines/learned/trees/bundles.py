@@ -4,8 +4,6 @@ In most states, most instances of a large system are disabled by the first value
 the same column are bundled. For each value, a bundle lists the trees to continue with, except the disabled ones.
 """
 
-from __future__ import annotations
-
 from collections import deque
 from collections.abc import Iterable, Iterator, Sequence
 from typing import NamedTuple

@@ -4,8 +4,6 @@ Most slots of a large system never change. A slot gets a column only when a stat
 state, or when an action assigns to it without reading it. Until then it is a constant and costs nothing.
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterable, Iterator, Mapping, Sequence
 from typing import Any
 

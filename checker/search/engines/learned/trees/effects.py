@@ -1,7 +1,5 @@
 """The leaves of the action trees: the effects of instances, in arrays for compiled code."""
 
-from __future__ import annotations
-
 from collections.abc import Mapping, Sequence
 from typing import Any, NamedTuple
 

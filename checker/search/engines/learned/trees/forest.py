@@ -8,8 +8,6 @@ A function that reads many slots has thousands of paths, which differ in few val
 segments, and each segment is stored once. A path then costs only its new segments, also when the trees are rebuilt.
 """
 
-from __future__ import annotations
-
 from collections.abc import Container, Iterator, Sequence
 from typing import NamedTuple
 

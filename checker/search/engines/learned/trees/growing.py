@@ -1,7 +1,5 @@
 """Numpy arrays that grow at the end."""
 
-from __future__ import annotations
-
 from typing import Any
 
 import numpy as np

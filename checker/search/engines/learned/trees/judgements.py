@@ -1,7 +1,5 @@
 """The leaves of the property trees: the results of properties, and the first state or step with each."""
 
-from __future__ import annotations
-
 import numpy as np
 from attrs import field
 from numpy.typing import NDArray

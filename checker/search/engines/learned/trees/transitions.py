@@ -5,8 +5,6 @@ lets the clock wait for urgent steps. A decision tree needs all of this as a fun
 exactly the slots that it depends on are added to the reads.
 """
 
-from __future__ import annotations
-
 from collections.abc import Callable, Iterable
 
 from attrs import evolve, field

@@ -1,7 +1,5 @@
 """Which workloads are drilled together, and which applications have the same shape."""
 
-from __future__ import annotations
-
 from typing import Any
 
 import pytest

@@ -1,7 +1,5 @@
 """Nodes that nobody has described are numerous and large enough for the pods, and have the labels that they ask for."""
 
-from __future__ import annotations
-
 from typing import Any
 
 import attrs

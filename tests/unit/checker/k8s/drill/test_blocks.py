@@ -1,7 +1,5 @@
 """A NetworkPolicy changes cells only if its block is certain. Otherwise it raises a question."""
 
-from __future__ import annotations
-
 import pytest
 from support.kubernetes.builder import app, env
 

@@ -1,7 +1,5 @@
 """The list of events is in one place, and their scripts take the steps that they should."""
 
-from __future__ import annotations
-
 import re
 from pathlib import Path
 

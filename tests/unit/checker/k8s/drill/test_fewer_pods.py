@@ -1,7 +1,5 @@
 """Large workloads are drilled with fewer pods, if no rule depends on exact numbers of pods or nodes."""
 
-from __future__ import annotations
-
 from typing import Any
 
 import pytest

@@ -1,7 +1,5 @@
 """The component that a drill writes for kustomize."""
 
-from __future__ import annotations
-
 from pathlib import Path
 from types import SimpleNamespace
 from typing import Any

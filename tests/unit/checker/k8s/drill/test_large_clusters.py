@@ -1,7 +1,5 @@
 """Clusters of hundreds of nodes and objects: an application is drilled with the few that it can tell apart."""
 
-from __future__ import annotations
-
 from collections import Counter
 
 import attrs

@@ -1,7 +1,5 @@
 """A run that reaches a limit of the simulator has no answer: it is never "ok"."""
 
-from __future__ import annotations
-
 from unittest.mock import Mock
 
 import pytest

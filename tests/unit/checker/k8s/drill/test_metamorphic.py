@@ -1,7 +1,5 @@
 """Changes to random small clusters that must change no cell: other names, another order, more pods, no shortcuts."""
 
-from __future__ import annotations
-
 import random
 from collections.abc import Callable, Sequence
 from functools import cache

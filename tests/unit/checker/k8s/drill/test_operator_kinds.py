@@ -1,7 +1,5 @@
 """What operators make of custom objects, and Services that lead to a leader."""
 
-from __future__ import annotations
-
 import json
 
 import pytest

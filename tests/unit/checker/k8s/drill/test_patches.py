@@ -1,7 +1,5 @@
 """The patches of the fixes make the application that was tried."""
 
-from __future__ import annotations
-
 import json
 import shutil
 import subprocess

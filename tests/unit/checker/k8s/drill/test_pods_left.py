@@ -1,7 +1,5 @@
 """Where the last pods of an autoscaled Deployment may be."""
 
-from __future__ import annotations
-
 from typing import Any
 
 import pytest

@@ -1,7 +1,5 @@
 """Where the pods of a running cluster are."""
 
-from __future__ import annotations
-
 import json
 from typing import Any
 

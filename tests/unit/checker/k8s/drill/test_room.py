@@ -1,7 +1,5 @@
 """Whether the remaining workers have room for all pods after one is lost."""
 
-from __future__ import annotations
-
 import pytest
 from support.kubernetes.builder import limit_range, read, workload
 

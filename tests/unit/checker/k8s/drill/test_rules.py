@@ -1,7 +1,5 @@
 """The rules that need no simulation: each warns of its risk, and of nothing like it."""
 
-from __future__ import annotations
-
 from typing import Any
 
 import pytest

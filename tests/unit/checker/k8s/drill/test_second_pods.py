@@ -1,7 +1,5 @@
 """What shows that a workload may run twice, that it needs a quorum, and which probes protect it."""
 
-from __future__ import annotations
-
 from typing import Any
 
 import pytest

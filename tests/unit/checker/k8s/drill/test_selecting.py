@@ -1,7 +1,5 @@
 """Which Services select the pods of a StatefulSet, and which of these are not for clients."""
 
-from __future__ import annotations
-
 import pytest
 import yaml
 from support.kubernetes.builder import Object, read, service, workload

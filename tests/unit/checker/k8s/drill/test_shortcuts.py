@@ -1,7 +1,5 @@
 """What a drill leaves out to be quick changes no answer."""
 
-from __future__ import annotations
-
 from pathlib import Path
 from typing import Any
 

@@ -1,7 +1,5 @@
 """On random clusters, each remedy and each fix that a drill prints helps, and each field that it quotes is written."""
 
-from __future__ import annotations
-
 import random
 import re
 from collections.abc import Iterator

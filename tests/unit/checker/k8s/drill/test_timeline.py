@@ -1,7 +1,5 @@
 """The outages in a timeline."""
 
-from __future__ import annotations
-
 from clusterproof.checker.k8s.drill.model.outcome import FOREVER
 from clusterproof.checker.k8s.drill.simulate.timeline import DOWN, FAILING, Span, Timeline
 from clusterproof.models.kubernetes.components.endpoints import Availability

@@ -1,7 +1,5 @@
 """The sentences in which a drill reports its results."""
 
-from __future__ import annotations
-
 from collections.abc import Mapping
 from itertools import cycle
 

@@ -1,7 +1,5 @@
 """Webhooks that nothing answers, Jobs that are refused and tiny limits: each fails only if its harm is certain."""
 
-from __future__ import annotations
-
 import pytest
 from support.kubernetes.builder import (
     Object,

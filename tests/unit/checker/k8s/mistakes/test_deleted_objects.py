@@ -1,7 +1,5 @@
 """Pods that never get what they wait for: an object that is deleted, or a port that a Service lacks."""
 
-from __future__ import annotations
-
 import pytest
 from support.kubernetes.builder import Object, cron_job, env, init, job, probe, service, thing, with_metadata, workload
 from support.kubernetes.deployers import ARGO, FLUX, effect, hook, version

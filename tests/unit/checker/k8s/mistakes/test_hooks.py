@@ -1,7 +1,5 @@
 """What Helm, Flux and Argo CD make of a unit: its order, hooks that delete, and ignored fields."""
 
-from __future__ import annotations
-
 import pytest
 from support.kubernetes.builder import (
     Object,

@@ -1,7 +1,5 @@
 """The mistakes that one version of the manifests shows: each with its mended twin, and what makes it uncertain."""
 
-from __future__ import annotations
-
 import pytest
 from support.kubernetes import dumps
 from support.kubernetes.builder import (

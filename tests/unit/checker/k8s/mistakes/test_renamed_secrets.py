@@ -1,7 +1,5 @@
 """A missing Secret whose name ends that of another one gets a warning, which is only a guess."""
 
-from __future__ import annotations
-
 import pytest
 from support.harness.commands import run_on
 from support.kubernetes.builder import Object, read, thing, with_metadata, workload

@@ -1,7 +1,5 @@
 """The mistakes that only a change shows: Services that no longer answer, and what else is lost."""
 
-from __future__ import annotations
-
 from typing import Any
 
 import pytest

@@ -1,7 +1,5 @@
 """What the schema of Kubernetes finds in manifests, and when that only warns."""
 
-from __future__ import annotations
-
 from pathlib import Path
 
 import pytest

@@ -1,7 +1,5 @@
 """A statement that runs on a batch of rows does on each what the whole function does, whatever the row before did."""
 
-from __future__ import annotations
-
 from collections.abc import Callable
 from typing import Any, NewType
 

@@ -1,7 +1,5 @@
 """Bundles: following many decision trees together ends at the same leaves as following each alone."""
 
-from __future__ import annotations
-
 from itertools import pairwise
 
 import numpy as np

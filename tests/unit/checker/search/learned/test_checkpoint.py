@@ -1,7 +1,5 @@
 """Checkpoints: a search that was stopped at any level continues unchanged, and any other file is refused."""
 
-from __future__ import annotations
-
 import json
 import os
 import subprocess

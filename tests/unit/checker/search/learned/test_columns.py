@@ -1,7 +1,5 @@
 """Rows in the arrays of the learned engine."""
 
-from __future__ import annotations
-
 import numpy as np
 import pytest
 from hypothesis import given

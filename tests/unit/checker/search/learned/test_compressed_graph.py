@@ -1,7 +1,5 @@
 """The compressed graph: edges in any order become rows, and invalid edges are refused."""
 
-from __future__ import annotations
-
 import doctest
 from itertools import pairwise
 

@@ -1,7 +1,5 @@
 """When the learned engine leaves the tree of a function for those of its statements, and that no answer changes."""
 
-from __future__ import annotations
-
 from typing import Any, NewType
 
 import pytest

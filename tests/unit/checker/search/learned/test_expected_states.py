@@ -1,7 +1,5 @@
 """A search with a bound on states may go on if its end seems near."""
 
-from __future__ import annotations
-
 from itertools import accumulate
 
 import pytest

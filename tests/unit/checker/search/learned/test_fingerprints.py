@@ -1,7 +1,5 @@
 """Fingerprints: how reliably the learned engine distinguishes states, and what it does if that is not enough."""
 
-from __future__ import annotations
-
 import numpy as np
 import pytest
 from support.systems.small import done_is_done, shop

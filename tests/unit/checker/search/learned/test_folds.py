@@ -1,7 +1,5 @@
 """Decision trees of functions that count: their size, and the same results as without counting."""
 
-from __future__ import annotations
-
 from typing import Any, NewType
 
 import pytest

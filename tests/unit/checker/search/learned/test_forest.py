@@ -1,7 +1,5 @@
 """Decision trees that grow while slots begin to vary give the answers of the functions."""
 
-from __future__ import annotations
-
 from itertools import pairwise
 
 import pytest

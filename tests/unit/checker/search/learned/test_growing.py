@@ -1,7 +1,5 @@
 """Arrays with room to grow."""
 
-from __future__ import annotations
-
 import numpy as np
 
 from clusterproof.checker.search.engines.learned.trees.growing import Growing

@@ -1,7 +1,5 @@
 """States in arrays are distinguished in the same way as states in a list."""
 
-from __future__ import annotations
-
 from unittest import mock
 
 import attrs

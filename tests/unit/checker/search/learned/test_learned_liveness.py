@@ -1,7 +1,5 @@
 """Liveness in arrays: final states, loops and leads_to, and which inputs are refused."""
 
-from __future__ import annotations
-
 from functools import partial
 
 import pytest

@@ -1,7 +1,5 @@
 """Compiled functions: their arguments and results, and the storage of compiled code on disk."""
 
-from __future__ import annotations
-
 import os
 import time
 from collections.abc import Callable, Iterator

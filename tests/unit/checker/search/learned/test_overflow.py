@@ -1,7 +1,5 @@
 """Temporary files for searches that run out of memory: what happens if the disk is full, and where they are."""
 
-from __future__ import annotations
-
 import itertools
 import os
 from errno import ENOSPC

@@ -1,7 +1,5 @@
 """Liveness on graphs of merged states: which parts are unfolded, why labels are not enough, and what is refused."""
 
-from __future__ import annotations
-
 from collections.abc import Callable
 
 import numpy as np

@@ -1,7 +1,5 @@
 """Resumed checks with merged states: values that only renaming creates get the same numbers again."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 from pathlib import Path
 from typing import Any, NewType

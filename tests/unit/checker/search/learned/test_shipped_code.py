@@ -1,13 +1,12 @@
 """The machine code that comes with the package: it is complete, and serves only the functions that it was made from."""
 
-from __future__ import annotations
-
 import ast
 import importlib.util
 import inspect
 import pkgutil
 import subprocess
 import sys
+from annotationlib import Format, get_annotations
 from collections import defaultdict
 from collections.abc import Callable
 from importlib import import_module
@@ -38,8 +37,6 @@ print({"numba", "llvmlite"} & {*sys.modules})
 """
 
 LOOP = """
-from __future__ import annotations
-
 def loop(number: int) -> int:
     total = 0
     for each in range(number):
@@ -72,7 +69,8 @@ def test_every_loop_is_there(monkeypatch: pytest.MonkeyPatch) -> None:
     assert asked.missing == set(), "changed since the last .ci/compile.py"
     assert set(asked.shapes) == {each.function.__name__ for each in compiled_functions()}, "add it to all_loops.py"
     for function in compiled_functions():
-        optional = sum(each.endswith("| None") for each in function.function.__annotations__.values())
+        hints = get_annotations(function.function, format=Format.STRING)
+        optional = sum(each.endswith("| None") for each in hints.values())
         # Once, or for values of 8, 16 and 32 bits; with and without each optional argument.
         assert len(asked.shapes[function.function.__name__]) in {2**optional, 3 * 2**optional}, function.function
 

@@ -1,7 +1,5 @@
 """How many explorations the learned engine needs if ids are interchangeable, and the purpose of each."""
 
-from __future__ import annotations
-
 from functools import partial
 from typing import Any, NewType
 

@@ -1,7 +1,5 @@
 """The table of fingerprints: everything that is inserted is found again, also while it grows part by part."""
 
-from __future__ import annotations
-
 from unittest import mock
 
 import numpy as np

@@ -1,7 +1,5 @@
 """One search by several threads: it finds the same as one thread, and leaves no thread behind."""
 
-from __future__ import annotations
-
 import threading
 from collections.abc import Callable
 from typing import Any

@@ -1,7 +1,5 @@
 """How the learner treats a property that treats ids differently, after it seemed to treat them alike."""
 
-from __future__ import annotations
-
 from typing import NewType
 
 from clusterproof import Claims, Component, Map, System, always, claim, evolve, state

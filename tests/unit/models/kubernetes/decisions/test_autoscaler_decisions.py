@@ -1,7 +1,5 @@
 """The replicas that a HorizontalPodAutoscaler asks for, and how fast they may change."""
 
-from __future__ import annotations
-
 from typing import Any
 
 import pytest

@@ -1,7 +1,5 @@
 """Schedules of CronJobs: the minutes that they name."""
 
-from __future__ import annotations
-
 from datetime import datetime
 
 import pytest

@@ -1,7 +1,5 @@
 """Where a DaemonSet's pods run, which of them are deleted, and how fast an update proceeds."""
 
-from __future__ import annotations
-
 import pytest
 from hypothesis import given
 from hypothesis import strategies as st

@@ -1,7 +1,5 @@
 """The calculations of the Deployment controller, with examples and general rules."""
 
-from __future__ import annotations
-
 import pytest
 from hypothesis import given
 from hypothesis import strategies as st

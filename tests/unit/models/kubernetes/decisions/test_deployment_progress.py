@@ -1,7 +1,5 @@
 """When a rollout is complete, progressing, or late."""
 
-from __future__ import annotations
-
 from clusterproof.models.kubernetes.decisions.deployment import UNLIMITED, ReplicaSetView
 from clusterproof.models.kubernetes.decisions.deployment_progress import (
     Condition,

@@ -1,7 +1,5 @@
 """Disruption budgets, and how evictions use them."""
 
-from __future__ import annotations
-
 import pytest
 
 from clusterproof.models.kubernetes.decisions import disruption

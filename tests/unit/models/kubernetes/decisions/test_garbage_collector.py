@@ -1,7 +1,5 @@
 """The garbage collector: what happens to one object, and what the API server leaves to it after a DELETE."""
 
-from __future__ import annotations
-
 from collections.abc import Sequence
 
 import pytest

@@ -1,7 +1,5 @@
 """Which containers of a Job's pod end: a pod ends unless one of its containers is a server."""
 
-from __future__ import annotations
-
 import pytest
 from support.kubernetes.clusters import job, manifests
 

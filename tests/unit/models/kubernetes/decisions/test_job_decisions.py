@@ -1,7 +1,5 @@
 """What the Job controller counts, creates and deletes, and when a Job is finished."""
 
-from __future__ import annotations
-
 from itertools import pairwise
 from typing import Any
 

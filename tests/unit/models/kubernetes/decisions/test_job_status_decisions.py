@@ -1,7 +1,5 @@
 """The result of a Job, and when it is set."""
 
-from __future__ import annotations
-
 import pytest
 
 from clusterproof.models.kubernetes.api.jobs import SuccessPolicyRule

@@ -1,7 +1,5 @@
 """Leader election: who may write the Lease, and when."""
 
-from __future__ import annotations
-
 from hypothesis import given
 from hypothesis import strategies as st
 

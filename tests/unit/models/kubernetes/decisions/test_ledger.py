@@ -1,7 +1,5 @@
 """The ledger has an entry for all of Kubernetes' schema, and each gate is found where it applies."""
 
-from __future__ import annotations
-
 import json
 from collections.abc import Iterator, Mapping
 from importlib.resources import files

@@ -3,8 +3,6 @@
 Source: plugin/pkg/admission/limitranger
 """
 
-from __future__ import annotations
-
 from clusterproof.models.kubernetes.api import Container, PodSpec
 from clusterproof.models.kubernetes.api.admission import LimitRangeItem
 from clusterproof.models.kubernetes.decisions.limit_range import merge_pod_resource_requirements, pod_validate_limits

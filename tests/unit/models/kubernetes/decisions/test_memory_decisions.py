@@ -1,7 +1,5 @@
 """The order of evictions, with the pods of upstream's tests in pkg/kubelet/eviction. Amounts are in Mi."""
 
-from __future__ import annotations
-
 import pytest
 
 from clusterproof.models.kubernetes.api import Container, PodSpec

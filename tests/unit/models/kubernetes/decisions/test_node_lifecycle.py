@@ -1,7 +1,5 @@
 """The node lifecycle controller: zones, eviction rates and the grace period."""
 
-from __future__ import annotations
-
 import pytest
 
 from clusterproof.models.kubernetes.decisions.node_lifecycle import (

@@ -1,7 +1,5 @@
 """The actions of one sync of the kubelet on a pod's containers."""
 
-from __future__ import annotations
-
 from clusterproof.models.kubernetes.decisions.pod_actions import PodActions, RuntimeContainer, compute_pod_actions
 
 RUNNING = RuntimeContainer(state="running")

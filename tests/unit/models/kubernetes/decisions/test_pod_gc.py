@@ -1,7 +1,5 @@
 """The pod garbage collector: which pods it deletes by force, and after how long."""
 
-from __future__ import annotations
-
 import pytest
 
 from clusterproof.models.kubernetes.decisions.pod_gc import (

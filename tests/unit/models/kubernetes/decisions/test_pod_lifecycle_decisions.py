@@ -1,7 +1,5 @@
 """Phase, restarts, back-off, readiness and grace period of a pod."""
 
-from __future__ import annotations
-
 import pytest
 
 from clusterproof.models.kubernetes.decisions.pod_lifecycle import (

@@ -3,8 +3,6 @@
 Source: https://kubernetes.io/docs/concepts/security/pod-security-standards/
 """
 
-from __future__ import annotations
-
 from typing import Any
 
 import pytest

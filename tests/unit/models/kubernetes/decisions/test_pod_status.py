@@ -1,7 +1,5 @@
 """The status of a container that the runtime has lost."""
 
-from __future__ import annotations
-
 import pytest
 
 from clusterproof.models.kubernetes.decisions.pod_status import LostContainer, status_of_lost_container

@@ -1,7 +1,5 @@
 """Preemption: as few pods as possible are removed, the least important ones, and no budget is violated if possible."""
 
-from __future__ import annotations
-
 from attrs import evolve
 from hypothesis import given
 from hypothesis import strategies as st

@@ -3,8 +3,6 @@
 Source: pkg/kubelet/prober/worker.go (doProbe)
 """
 
-from __future__ import annotations
-
 import pytest
 from hypothesis import given
 from hypothesis import strategies as st

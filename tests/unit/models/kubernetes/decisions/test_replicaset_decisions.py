@@ -1,7 +1,5 @@
 """Which pods a ReplicaSet counts, creates and deletes."""
 
-from __future__ import annotations
-
 from hypothesis import given
 from hypothesis import strategies as st
 from support.kubernetes.upstream_callers import get_pods_to_delete, slow_start_batch

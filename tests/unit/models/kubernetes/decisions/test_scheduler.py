@@ -1,7 +1,5 @@
 """The scheduler's whole decision: the order of its filters, its messages, and what is known in advance."""
 
-from __future__ import annotations
-
 import pytest
 from attrs import evolve
 from hypothesis import given

@@ -1,7 +1,5 @@
 """The filters for a single node: cordon, name, taints, node affinity, ports and resources."""
 
-from __future__ import annotations
-
 import pytest
 
 from clusterproof.models.kubernetes.api import (

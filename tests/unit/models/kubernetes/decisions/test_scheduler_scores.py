@@ -1,7 +1,5 @@
 """Scores of single nodes, calculated by hand from the rules of kube-scheduler's plugins, and the chosen nodes."""
 
-from __future__ import annotations
-
 import pytest
 from attrs import evolve
 

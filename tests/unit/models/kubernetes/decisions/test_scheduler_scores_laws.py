@@ -1,7 +1,5 @@
 """General rules for the scores of any cluster: their range, and their independence of names and order."""
 
-from __future__ import annotations
-
 import pytest
 from attrs import evolve
 from hypothesis import given

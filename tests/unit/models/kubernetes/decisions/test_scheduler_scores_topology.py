@@ -1,7 +1,5 @@
 """Scores that depend on all nodes, calculated by hand: preferred affinity between pods, and topology spread."""
 
-from __future__ import annotations
-
 import pytest
 from attrs import evolve
 

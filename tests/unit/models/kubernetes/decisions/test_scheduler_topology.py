@@ -1,7 +1,5 @@
 """The filters that depend on all nodes: topology spread and affinity between pods."""
 
-from __future__ import annotations
-
 from attrs import evolve
 
 from clusterproof.models.kubernetes.api import (

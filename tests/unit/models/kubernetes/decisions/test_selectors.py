@@ -1,7 +1,5 @@
 """Which labels a selector matches."""
 
-from __future__ import annotations
-
 import pytest
 
 from clusterproof.models.kubernetes.api import LabelSelector, Requirement

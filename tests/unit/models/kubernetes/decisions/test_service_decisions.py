@@ -1,7 +1,5 @@
 """Endpoints of a Service, and where the proxy on a node sends traffic."""
 
-from __future__ import annotations
-
 import pytest
 from hypothesis import given
 from hypothesis import strategies as st

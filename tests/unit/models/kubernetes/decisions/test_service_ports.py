@@ -1,7 +1,5 @@
 """Whether a container listens on the port of a Service, according to the manifests."""
 
-from __future__ import annotations
-
 from typing import Any
 
 import pytest

@@ -1,7 +1,5 @@
 """What the StatefulSet controller writes in one sync, and what it reports."""
 
-from __future__ import annotations
-
 from typing import Any
 
 import pytest

@@ -1,7 +1,5 @@
 """The taint eviction controller: whether a pod is deleted at once, later, or never."""
 
-from __future__ import annotations
-
 import pytest
 from hypothesis import given
 from hypothesis import strategies as st

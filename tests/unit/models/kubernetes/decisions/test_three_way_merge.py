@@ -1,7 +1,5 @@
 """What `kubectl apply` changes, removes, and leaves alone."""
 
-from __future__ import annotations
-
 from typing import Any
 
 import pytest

@@ -3,8 +3,6 @@
 Source: staging/src/k8s.io/apiserver/pkg/admission/plugin/webhook/{rules,generic}
 """
 
-from __future__ import annotations
-
 from typing import Any
 
 import pytest

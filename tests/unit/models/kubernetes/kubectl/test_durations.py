@@ -1,7 +1,5 @@
 """Ages as kubectl shows them."""
 
-from __future__ import annotations
-
 import re
 from datetime import timedelta
 

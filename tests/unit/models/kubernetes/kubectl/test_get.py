@@ -1,7 +1,5 @@
 """`kubectl get` and `kubectl rollout status`: requests, answers and exit codes."""
 
-from __future__ import annotations
-
 import json
 from functools import cache
 

@@ -1,7 +1,5 @@
 """kubectl's dialect of JSONPath."""
 
-from __future__ import annotations
-
 from typing import Any
 
 import pytest

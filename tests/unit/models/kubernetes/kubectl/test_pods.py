@@ -1,7 +1,5 @@
 """READY, STATUS and RESTARTS of pods."""
 
-from __future__ import annotations
-
 from datetime import timedelta
 from typing import Any
 

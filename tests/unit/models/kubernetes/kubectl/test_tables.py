@@ -1,7 +1,5 @@
 """Rows of the other kinds, and how rows become a table."""
 
-from __future__ import annotations
-
 from typing import Any
 
 import pytest

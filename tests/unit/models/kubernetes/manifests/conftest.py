@@ -1,7 +1,5 @@
 """Manifests in the tests, loaded from a file like those of users."""
 
-from __future__ import annotations
-
 from collections.abc import Callable
 from pathlib import Path
 from textwrap import dedent

@@ -1,7 +1,5 @@
 """Odd values that the API server accepts are read with the meaning that they have in Kubernetes."""
 
-from __future__ import annotations
-
 import pytest
 from support.kubernetes.texts import load_document_texts
 

@@ -1,7 +1,5 @@
 """What admission adds to a pod, and on which ports its containers listen."""
 
-from __future__ import annotations
-
 import pytest
 from attrs import evolve
 

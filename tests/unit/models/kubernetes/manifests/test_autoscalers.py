@@ -1,7 +1,5 @@
 """HorizontalPodAutoscalers: defaults, and invalid values."""
 
-from __future__ import annotations
-
 import pytest
 from support.kubernetes import builder
 

@@ -1,7 +1,5 @@
 """The addresses of manifests: their names, who sends their requests, and which proxy is on the way."""
 
-from __future__ import annotations
-
 import pytest
 from support.kubernetes.clusters import (
     deployment,

@@ -1,7 +1,5 @@
 """The built-in examples are as documented."""
 
-from __future__ import annotations
-
 import pytest
 
 from clusterproof.models.kubernetes import builtin

@@ -1,7 +1,5 @@
 """Containers: resources, ports, environment, probes and hooks."""
 
-from __future__ import annotations
-
 import pytest
 from support.harness.notices import texts
 

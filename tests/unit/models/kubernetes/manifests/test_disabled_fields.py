@@ -3,8 +3,6 @@
 Source: pkg/features/kube_features.go
 """
 
-from __future__ import annotations
-
 import pytest
 from support.kubernetes.clusters import deployment, indexed_job, manifests
 

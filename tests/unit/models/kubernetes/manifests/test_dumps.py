@@ -1,7 +1,5 @@
 """Dumps of clusters: what is left out while they are read."""
 
-from __future__ import annotations
-
 import pytest
 from support.kubernetes.texts import load_document_texts
 

@@ -1,7 +1,5 @@
 """Keys that something in the cluster writes into a Secret or ConfigMap are not missing."""
 
-from __future__ import annotations
-
 import pytest
 
 READS_TOKEN = "env: [{name: TOKEN, valueFrom: {secretKeyRef: {name: login, key: token}}}]"

@@ -1,7 +1,5 @@
 """Folders that also contain other files, which are skipped with a warning."""
 
-from __future__ import annotations
-
 from pathlib import Path
 
 import pytest

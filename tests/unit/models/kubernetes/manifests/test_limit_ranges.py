@@ -1,7 +1,5 @@
 """LimitRanges: defaults, and invalid values."""
 
-from __future__ import annotations
-
 import pytest
 from support.kubernetes.clusters import limit_range
 

@@ -1,7 +1,5 @@
 """The line of a manifest that a patch changes."""
 
-from __future__ import annotations
-
 import pytest
 from attrs import evolve
 from support.kubernetes.texts import load_document_texts

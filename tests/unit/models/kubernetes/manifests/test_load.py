@@ -1,7 +1,5 @@
 """Loading manifests: finding files, reading Lists, recognising kinds, and refusing duplicates."""
 
-from __future__ import annotations
-
 import copy
 import json
 import os

@@ -1,7 +1,5 @@
 """Manifests and kind configurations with random changes are refused in one line, or give a system."""
 
-from __future__ import annotations
-
 import json
 from pathlib import Path
 from typing import Any

@@ -1,7 +1,5 @@
 """Label keys, pod-level resources and mounts are validated as each version of Kubernetes does."""
 
-from __future__ import annotations
-
 import pytest
 from support.kubernetes.builder import read
 from support.kubernetes.validation import ACCEPTED, ON_APPLY, PODS, TEMPLATES, outcome

@@ -1,7 +1,5 @@
 """Pod specs: the fields that the scheduler and the kubelet use."""
 
-from __future__ import annotations
-
 import pytest
 from support.harness.notices import texts
 from support.kubernetes.builder import read, with_metadata, workload

@@ -1,7 +1,5 @@
 """PriorityClasses, and the priorities that pods get from them."""
 
-from __future__ import annotations
-
 import pytest
 from support.harness.notices import texts
 

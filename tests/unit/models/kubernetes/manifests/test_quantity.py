@@ -1,7 +1,5 @@
 """Quantities are parsed exactly as in Kubernetes (apimachinery)."""
 
-from __future__ import annotations
-
 from fractions import Fraction
 
 import pytest

@@ -1,7 +1,5 @@
 """ResourceQuotas: defaults, and invalid values."""
 
-from __future__ import annotations
-
 import pytest
 
 QUOTA = "{{apiVersion: v1, kind: ResourceQuota, metadata: {{name: all}}, spec: {{{}}}}}\n"

@@ -1,7 +1,5 @@
 """References of containers: a volume must exist, and a key is needed before the container starts."""
 
-from __future__ import annotations
-
 import pytest
 from support.kubernetes.clusters import manifests, pod, stateful_set
 

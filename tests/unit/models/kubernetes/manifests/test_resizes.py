@@ -1,7 +1,5 @@
 """Pods that are resized in place count as they do for the scheduler."""
 
-from __future__ import annotations
-
 from copy import deepcopy
 
 import pytest

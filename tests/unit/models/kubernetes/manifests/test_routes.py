@@ -1,7 +1,5 @@
 """Where Ingresses and HTTPRoutes lead, and those that lead to missing Services or ports."""
 
-from __future__ import annotations
-
 import pytest
 from support.kubernetes.texts import load_document_texts
 

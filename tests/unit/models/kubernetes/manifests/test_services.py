@@ -1,7 +1,5 @@
 """Services, disruption budgets and ConfigMaps: defaults, and invalid values."""
 
-from __future__ import annotations
-
 import pytest
 from support.harness.notices import texts
 from support.kubernetes import builder

@@ -1,7 +1,5 @@
 """StatefulSets and DaemonSets: defaults, and invalid values."""
 
-from __future__ import annotations
-
 import pytest
 from support.harness.notices import texts
 

@@ -1,7 +1,5 @@
 """Claims, volumes and storage classes: defaults, and invalid values."""
 
-from __future__ import annotations
-
 import pytest
 
 CLAIM = "{{apiVersion: v1, kind: PersistentVolumeClaim, metadata: {{name: data}}, spec: {{{}}}}}\n"

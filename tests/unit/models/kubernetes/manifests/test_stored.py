@@ -1,7 +1,5 @@
 """The output of `kubectl get -o yaml` is read like the original manifests."""
 
-from __future__ import annotations
-
 import json
 
 import pytest

@@ -1,7 +1,5 @@
 """kind configurations give the nodes that kind would create."""
 
-from __future__ import annotations
-
 import pytest
 from support.harness.notices import texts
 

@@ -1,7 +1,5 @@
 """Fields that may not change when an existing object is applied again."""
 
-from __future__ import annotations
-
 from contextlib import nullcontext
 
 import pytest

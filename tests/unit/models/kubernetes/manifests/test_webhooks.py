@@ -1,7 +1,5 @@
 """Configurations of admission webhooks, and Namespaces: defaults, and invalid values."""
 
-from __future__ import annotations
-
 import pytest
 from support.kubernetes.clusters import webhook
 

@@ -1,7 +1,5 @@
 """Deployments and ReplicaSets: defaults, and invalid values."""
 
-from __future__ import annotations
-
 import pytest
 from support.harness.notices import texts
 

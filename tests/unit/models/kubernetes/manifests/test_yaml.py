@@ -1,7 +1,5 @@
 """YAML becomes trees with line numbers, and dangerous input is refused in one line."""
 
-from __future__ import annotations
-
 import json
 
 import pytest

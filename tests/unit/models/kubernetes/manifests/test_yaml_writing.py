@@ -1,7 +1,5 @@
 """YAML that is written for users reads back the same: here, in PyYAML, and in the real kustomize, kubectl and Helm."""
 
-from __future__ import annotations
-
 import random
 import shutil
 import subprocess

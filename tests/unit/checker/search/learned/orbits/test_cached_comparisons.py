@@ -1,7 +1,5 @@
 """The caches of the test for symmetry leave out no comparison."""
 
-from __future__ import annotations
-
 from typing import Any, NewType
 
 import pytest

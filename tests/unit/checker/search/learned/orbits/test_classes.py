@@ -1,7 +1,5 @@
 """Which ids are interchangeable."""
 
-from __future__ import annotations
-
 from typing import NewType
 
 import pytest

@@ -1,7 +1,5 @@
 """Merging states: groups of ids, and the numbers for fingerprints."""
 
-from __future__ import annotations
-
 import numpy as np
 import pytest
 from support.strategies.symmetric_systems import Recipe, reach, symmetric_system

@@ -1,7 +1,5 @@
 """One or two of many interchangeable ids may be special, and only where something happens to these."""
 
-from __future__ import annotations
-
 from typing import NewType
 
 import pytest

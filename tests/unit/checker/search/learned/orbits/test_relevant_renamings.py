@@ -1,7 +1,5 @@
 """The ids that a function sees in the values that it reads."""
 
-from __future__ import annotations
-
 from support.strategies.symmetric_systems import Recipe, reach, symmetric_system
 
 from clusterproof.checker.search.engines.learned.orbits.classes import find_classes

@@ -1,7 +1,5 @@
 """Actions about equal ids are compared for the first id of a class, on behalf of the others."""
 
-from __future__ import annotations
-
 from typing import NewType
 
 import pytest

@@ -1,7 +1,5 @@
 """Functions that treat interchangeable ids differently are found when they are evaluated."""
 
-from __future__ import annotations
-
 from typing import NewType
 
 import pytest

@@ -1,7 +1,5 @@
 """The trace of one object is converted to a trace of another one, with steps that can really be taken."""
 
-from __future__ import annotations
-
 import pytest
 from support.strategies.symmetric_systems import reach
 

@@ -1,7 +1,5 @@
 """The schemas of the Kubernetes API, from the package kubernetes-validate."""
 
-from __future__ import annotations
-
 from functools import cache
 from typing import Any
 

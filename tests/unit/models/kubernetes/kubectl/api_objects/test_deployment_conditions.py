@@ -3,8 +3,6 @@
 Source: pkg/controller/deployment/progress.go, staging/src/k8s.io/kubectl/pkg/polymorphichelpers
 """
 
-from __future__ import annotations
-
 from typing import Any
 
 import pytest

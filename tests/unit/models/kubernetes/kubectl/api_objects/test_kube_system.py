@@ -3,8 +3,6 @@
 Source: https://kind.sigs.k8s.io/docs/design/initial/, https://kubernetes.io/docs/tasks/debug/debug-cluster/
 """
 
-from __future__ import annotations
-
 from functools import cache
 
 from support.kubernetes.clusters import CONTROL_PLANE, CONTROL_PLANE2, WORKER, daemon_set, pod, running_cluster

@@ -1,7 +1,5 @@
 """Objects of all kinds: their fields, their validity for the API, and whether printed objects can be read again."""
 
-from __future__ import annotations
-
 import json
 from functools import cache
 from typing import Any

@@ -1,7 +1,5 @@
 """Pods as the API server has them, in the states after certain steps."""
 
-from __future__ import annotations
-
 from functools import cache
 from typing import Any
 

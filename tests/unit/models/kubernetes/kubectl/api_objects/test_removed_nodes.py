@@ -1,7 +1,5 @@
 """What kubectl shows of a node that its user has given up."""
 
-from __future__ import annotations
-
 from typing import Any
 
 from support.kubernetes.clusters import WORKER, changed, pod, running_cluster

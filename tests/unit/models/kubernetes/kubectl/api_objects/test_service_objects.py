@@ -1,7 +1,5 @@
 """Services and EndpointSlices as kubectl shows them."""
 
-from __future__ import annotations
-
 import pytest
 from support.kubernetes.clusters import after, changed, deployment, running_cluster, service
 
