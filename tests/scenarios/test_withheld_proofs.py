@@ -85,6 +85,7 @@ NEIGHBOURS = {
         False,
     ),
     "no pod names the claim": (workload(), "Data_", False),
+    "the name of the claim has that of the neighbour": (workload(), "Old-web-0", False),
 }
 
 

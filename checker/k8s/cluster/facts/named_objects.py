@@ -4,13 +4,14 @@ from collections.abc import Iterable, Iterator
 
 from clusterproof.checker.k8s.cluster.facts.storage import CLAIM
 from clusterproof.groups import grouped
-from clusterproof.models.kubernetes.api import Manifests, PodSpec, Source
+from clusterproof.models.kubernetes.api import Manifests, PodSpec, Source, StatefulSet
 from clusterproof.models.kubernetes.api.jobs import CronJob, Job
 from clusterproof.models.kubernetes.api.omissions import Omission
 from clusterproof.models.kubernetes.api.refs import Ref
 from clusterproof.models.kubernetes.api.written import WrittenObject, at, items_of
+from clusterproof.models.kubernetes.decisions.statefulset import claims_of_pod
 from clusterproof.models.kubernetes.manifests.stored import MADE_IN_EACH_NAMESPACE
-from clusterproof.models.kubernetes.setup.workloads import replicas_of, template_of, workloads_of
+from clusterproof.models.kubernetes.setup.workloads import Workload, replicas_of, template_of, workloads_of
 
 
 def pods_in(manifests: Manifests) -> Iterator[tuple[Ref, Source, PodSpec]]:
@@ -44,10 +45,17 @@ def users_of(unread: Omission, applied: Iterable[Manifests]) -> set[str]:
         return set()
     ref, users = Ref(unread.kind, unread.name, unread.namespace or "default"), set()
     for each in (workload for manifests in applied for workload in workloads_of(manifests)):
-        is_for_one_pod = unread.kind == CLAIM and f"-{each.metadata.name}-" in ref.name  # as StatefulSets name claims
-        if is_for_one_pod or ref in named_by(template_of(each).spec, each.metadata.namespace):
+        if _is_claim_of_a_pod(ref, each) or ref in named_by(template_of(each).spec, each.metadata.namespace):
             users.add(str(Ref.to(each)))
     return users
+
+
+def _is_claim_of_a_pod(ref: Ref, workload: Workload) -> bool:
+    """Whether a StatefulSet would give this name to a claim of one of its pods."""
+    if not isinstance(workload, StatefulSet) or (ref.kind, ref.namespace) != (CLAIM, workload.metadata.namespace):
+        return False
+    pod = f"{workload.metadata.name}-{ref.name.rpartition('-')[2]}"
+    return ref.name in claims_of_pod(workload.volume_claim_templates, pod)
 
 
 def needed_by(spec: PodSpec, owner: WrittenObject) -> list[Ref]:
