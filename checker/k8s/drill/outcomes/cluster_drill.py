@@ -1,6 +1,6 @@
 """Drills a cluster: chooses the placements, plays the events, and merges the outcomes for each Service."""
 
-from collections.abc import Mapping, Sequence
+from collections.abc import Iterable, Mapping, Sequence
 
 import attrs
 
@@ -66,7 +66,8 @@ class Drill:
         if self.runner.interrupted and not played.found:
             raise KeyboardInterrupt
         rows = played.rows()
-        if drawn[first:] and (any(map(_disagrees, rows.values())) or not cluster.has_ample_capacity):
+        disagree = any(_disagrees(row, row.own.outcomes) for row in rows.values())
+        if drawn[first:] and (disagree or not cluster.has_ample_capacity):
             settled = _settled_applications(cluster, rows)
             without = tuple(full_name(each) for one in settled for each in one.workloads)
             self._play(player, [attrs.evolve(each, without=without) for each in drawn[first:]], played)
@@ -92,18 +93,30 @@ class Drill:
         return None if self.runner.interrupted else rows
 
 
-def _disagrees(row: ServiceResult) -> bool:
-    """Whether an outage may depend on the placement."""
-    facts = (fact for each in row.own.outcomes.values() for fact in each.facts)
+def _disagrees(row: ServiceResult, events: Iterable[str]) -> bool:
+    """Whether an outage in one of these events may depend on the placement."""
+    facts = (fact for each in events for fact in row.own.outcomes[each].facts)
     return any(each.likelihood or (each.stuck and each.needs_bad_luck) for each in facts)
 
 
 def _settled_applications(cluster: DrilledCluster, rows: Mapping[str, ServiceResult]) -> list[Application]:
-    """Those that further placements can leave out: they agree so far, and have no effect on the others."""
-    if any(node.allocatable for node in cluster.topology.nodes):  # their pods change the scores
+    """Those that further placements can leave out, because they agree so far and have no effect on the others.
+
+    A drain waits for the pods of all applications. So such placements do not judge drains, and keep what blocks one.
+    """
+    has_sizes = any(node.allocatable for node in cluster.topology.nodes)  # then all pods change the scores
+    if has_sizes or any(_disagrees(row, filter(_has_a_drain, row.own.outcomes)) for row in rows.values()):
         return []
+
+    def is_settled(row: ServiceResult) -> bool:
+        return not (_disagrees(row, row.own.outcomes) or any(each.stuck for each in row.own.outcomes.values()))
+
     independent = independent_applications(cluster)
-    return [one for one in independent if not any(_disagrees(rows[each.name]) for each in subjects_of(one))]
+    return [one for one in independent if all(is_settled(rows[each.name]) for each in subjects_of(one))]
+
+
+def _has_a_drain(event: str) -> bool:
+    return Kind.DRAIN in BY_NAME[event].kinds
 
 
 def _placements(cluster: DrilledCluster, wanted: int | None) -> tuple[list[Placement], int, int]:
@@ -132,6 +145,7 @@ def _assignments(cluster: DrilledCluster, events: Sequence[str], placement: Plac
     is_all = is_first or cluster.is_coupled
     wanted = [name for name in events if is_all or not BY_NAME[name].kinds <= _PLACEMENT_INDEPENDENT]
     wanted = [name for name in wanted if is_first or not BY_NAME[name].compared_with]
+    wanted = [name for name in wanted if not (placement.without and _has_a_drain(name))]
     served = {
         event.name: frozenset(name for name in wanted if event.name in (name, *earlier_events(BY_NAME[name])))
         for event in BY_NAME.values()

@@ -21,7 +21,7 @@ from support.kubernetes.builder import (
     spread,
     workload,
 )
-from support.kubernetes.drills import Drill, drill_cells, workers
+from support.kubernetes.drills import Drill, drill_cells, without_fixes, workers
 from support.kubernetes.shortcuts import strike_everything
 
 from clusterproof.checker.k8s.drill import planning
@@ -89,6 +89,24 @@ def test_further_placements_only_for_who_needs_them(monkeypatch):
     assert "one-a" not in alone
     Path("alone.json").write_text(alone)
     assert run_command("replay", "alone.json").code == 0
+
+
+@pytest.mark.slow
+@pytest.mark.usefixtures("in_empty_folder")
+def test_further_placements_judge_no_drain_without_its_blocker(monkeypatch):
+    """A neighbour that blocks a drain also keeps it from taking a workload down in the further placements."""
+    rare = app("rare", replicas=2, pod=spread("rare", ZONE, whenUnsatisfiable="ScheduleAnyway"))
+    objects = rare, app("apart", replicas=2, pod=apart("apart")), budget("apart", maxUnavailable=0), app("one")
+
+    def drains():
+        rows = run_on("drill --event=drain --event=worker-lost", *objects).data["services"]
+        return [each["events"]["upgrade"] for each in rows]
+
+    with without_fixes():
+        quick = drains()
+        monkeypatch.setattr(cluster_drill, "independent_applications", lambda _: ())
+
+        assert quick == drains()
 
 
 @pytest.mark.slow
