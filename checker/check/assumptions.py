@@ -28,7 +28,8 @@ def assumptions_of(compiled: Compiled, *, has_ticked: bool = False) -> tuple[Not
     has_ticked: whether the proofs were repeated for every second.
     """
     system = compiled.system
-    lines = [*system.late_assumptions(), *system.assumptions, *impurities_of(system)]
+    given = (system.notices.get(str(each), each) for each in system.assumptions)
+    lines = [*system.late_assumptions(), *given, *impurities_of(system)]
     if system.constraint is not None:
         lines.append(f"the search stops where the constraint {system.constraint.name} does not hold")
     if has_clock(compiled):

@@ -4,7 +4,6 @@ import re
 from pathlib import Path
 
 import pytest
-from support.harness.notices import texts
 from support.kubernetes.builder import app, as_text, bare_pod, disk, env, init, mounts, probe, thing
 
 from clusterproof.checker.search.simulator import Simulator
@@ -187,4 +186,4 @@ def test_the_reset_of_readiness_is_an_assumption(version, is_said):
     """The model says that it leaves out the moment in which a restarted kubelet takes a pod for unready."""
     system = system_from(manifests=app(), faults={"kill-process": 1}, settings={"kubernetes_version": version})
 
-    assert any("kubelet restarts" in each for each in texts(system.assumptions)) is is_said
+    assert any("kubelet restarts" in each for each in system.assumptions) is is_said

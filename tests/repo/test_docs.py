@@ -35,7 +35,7 @@ import clusterproof
 NOT_FOR_USERS = (
     *("narration", "symmetry", "name", "obstacle", "general_states_factor"),
     *("to_shrink", "object_names", "reduction_switch", "calm_switch", "late_assumptions", "delayed", "termination"),
-    *("if_idle", "named_faults", "extend"),
+    *("if_idle", "named_faults", "extend", "notices"),
 )
 """Arguments of System that only the built-in models need."""
 EXTENDING = "docs/extending.md"  # followed in a copy of the package, because it changes the package

@@ -1,14 +1,13 @@
 """The assumptions of a verdict, which also list parts of a manifest that the model ignores."""
 
 import pytest
-from support.harness.notices import texts
 from support.kubernetes import builder
 from support.kubernetes.clusters import config_map, deployment, disruption_budget, job, pod, small_system
 
 
 def assumptions(*documents, second=()):
     """Return the assumptions that are printed with a verdict about these manifests."""
-    return "\n".join(texts(small_system(*documents, second=second, properties=()).assumptions))
+    return "\n".join(small_system(*documents, second=second, properties=()).assumptions)
 
 
 @pytest.mark.slow
@@ -50,7 +49,7 @@ def test_local_traffic(kind, says):
 @pytest.mark.slow
 def test_what_scores_rest_on_is_named():
     """The first assumption says whether scores decide, and for which size of nodes they were computed."""
-    by_score = texts(small_system(deployment(1), scheduler="highest-score", properties=()).assumptions)
+    by_score = small_system(deployment(1), scheduler="highest-score", properties=()).assumptions
 
     assert "the scheduler may choose any node on which a pod fits" in assumptions(deployment(1))
     assert by_score[0] == (
@@ -79,7 +78,7 @@ PREFERRED = "preferredDuringSchedulingIgnoredDuringExecution"
 def test_preferences_without_effect_are_named(spec, said):
     """Without scores, an assumption says that preferences have no effect, and which option changes this."""
     line = "are ignored. To apply them, add --set scheduler=highest-score."
-    by_score = texts(small_system(deployment(1, spec=spec), scheduler="highest-score", properties=()).assumptions)
+    by_score = small_system(deployment(1, spec=spec), scheduler="highest-score", properties=()).assumptions
 
     assert (line in assumptions(deployment(1, spec=spec))) is said
     assert line not in "\n".join(by_score)

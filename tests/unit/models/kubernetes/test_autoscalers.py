@@ -7,7 +7,6 @@ from functools import cache
 from typing import Any
 
 import pytest
-from support.harness.notices import texts
 from support.kubernetes.clusters import (
     CPU,
     DB,
@@ -131,7 +130,7 @@ def test_without_requests_there_is_no_utilization() -> None:
     (c,) = system.initial_states
 
     assert not is_enabled(demanded(c, 900), autoscaler_controller.scale, HPA)
-    assert any("requests no CPU" in line for line in texts(system.assumptions))
+    assert any("requests no CPU" in line for line in system.assumptions)
 
 
 def test_two_autoscalers_of_one_workload_do_nothing() -> None:
@@ -141,9 +140,7 @@ def test_two_autoscalers_of_one_workload_do_nothing() -> None:
     (c,) = system.initial_states
 
     assert c.deployments[WEB].replicas == 1
-    assert (
-        sum("scales nothing, because another autoscaler also scales" in line for line in texts(system.assumptions)) == 2
-    )
+    assert sum("scales nothing, because another autoscaler also scales" in line for line in system.assumptions) == 2
 
 
 def test_an_autoscaler_without_target_is_named() -> None:
@@ -151,7 +148,7 @@ def test_an_autoscaler_without_target_is_named() -> None:
     system = small_system(deployment(), autoscaler(target="Job"))
 
     assert dict(system.initial_states[0].autoscalers) == {}
-    assert any("scales nothing, because Job/web does not exist" in line for line in texts(system.assumptions))
+    assert any("scales nothing, because Job/web does not exist" in line for line in system.assumptions)
 
 
 @pytest.mark.slow

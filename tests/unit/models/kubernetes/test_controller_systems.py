@@ -5,7 +5,6 @@ from functools import partial
 
 import attrs
 import pytest
-from support.harness.notices import texts
 from support.kubernetes.clusters import after
 from support.kubernetes.custom_controllers import OTOFU, TOFU, controller, definition, looks, otofu_system
 
@@ -155,7 +154,7 @@ def test_a_template_may_refer_to_a_config_map():
     system = otofu_system(made, start="deployed")
 
     assert [len(c.containers) for c in system.initial_states] == [1]
-    assert "These objects are in no manifest, and are assumed to exist: ConfigMap/recipe." in texts(system.assumptions)
+    assert "These objects are in no manifest, and are assumed to exist: ConfigMap/recipe." in system.assumptions
 
 
 @pytest.mark.parametrize("kind", BARE)

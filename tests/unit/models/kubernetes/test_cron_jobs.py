@@ -6,7 +6,6 @@ Source: pkg/controller/cronjob, https://kubernetes.io/docs/concepts/workloads/co
 from functools import cache
 
 import pytest
-from support.harness.notices import texts
 from support.kubernetes.clusters import (
     TICK,
     after,
@@ -119,7 +118,7 @@ def test_what_kubectl_shows() -> None:
 def test_a_schedule_that_never_comes_has_no_jobs() -> None:
     """A CronJob for 31 February, which people start by hand, is accepted and creates no Job."""
     never = cron_job().replace("*/5 * * * *", "0 0 31 2 *")
-    c, lines = busy_cluster(never), "\n".join(texts(small_system(never, properties=()).assumptions))
+    c, lines = busy_cluster(never), "\n".join(small_system(never, properties=()).assumptions)
 
     assert "is never due" in lines
     assert "are checked, beginning" not in lines
@@ -134,6 +133,6 @@ def test_a_malformed_schedule_is_refused() -> None:
 
 def test_a_cron_job_is_followed_for_some_times() -> None:
     """A CronJob is checked for a limited number of times, and an assumption says so."""
-    lines = "\n".join(texts(small_system(cron_job(), properties=()).assumptions))
+    lines = "\n".join(small_system(cron_job(), properties=()).assumptions)
 
     assert "Only 2 runs of CronJob/tick (web.yaml:2) are checked, beginning" in lines

@@ -7,7 +7,6 @@ from typing import Any
 import attrs
 import pytest
 from support.harness.effort import only_if_full
-from support.harness.notices import texts
 from support.kubernetes.clusters import (
     WORKER,
     autoscaler,
@@ -160,7 +159,7 @@ def test_a_pod_that_a_value_mentions_has_its_name():
 @pytest.mark.slow
 def test_the_check_says_so():
     """The assumptions of a check name the equal pods."""
-    small, large = (texts(small_system(deployment(replicas), workers=2).assumptions) for replicas in (4, 5))
+    small, large = (small_system(deployment(replicas), workers=2).assumptions for replicas in (4, 5))
     equal = "the pods web-a, web-b, ... are equal, so placements that only exchange them are checked once"
 
     assert equal in large

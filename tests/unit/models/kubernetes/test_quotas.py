@@ -7,7 +7,6 @@ from functools import cache
 from typing import Any
 
 import pytest
-from support.harness.notices import texts
 from support.kubernetes.clusters import (
     AGENT,
     CPU,
@@ -170,10 +169,10 @@ def test_a_quota_without_room_for_a_surge_stops_a_rollout() -> None:
 def test_what_a_quota_does_not_count_is_said() -> None:
     """An assumption says that other resources always have room, and that a quota with scopes is ignored."""
     system = small_system(deployment(), quota("services: 0, pods: 5"))
-    assert any("services is assumed to stay within ResourceQuota/" in line for line in texts(system.assumptions))
+    assert any("services is assumed to stay within ResourceQuota/" in line for line in system.assumptions)
 
     system = small_system(deployment(), quota("pods: 0", "scopes: [BestEffort]"))
-    assert any("because its scopes select only some pods" in line for line in texts(system.assumptions))
+    assert any("because its scopes select only some pods" in line for line in system.assumptions)
     assert len(system.initial_states[0].pods) == 1
 
 
@@ -200,9 +199,7 @@ def test_a_pod_beyond_a_limit_range_is_never_let_in() -> None:
     assert refused_pods(c) == [
         "ReplicaSet/web-1 cannot create a pod: minimum cpu usage per Container is 300m, but request is 200m"
     ]
-    assert any(
-        "LimitRange/usual" in line and line.endswith("exists from the beginning") for line in texts(system.assumptions)
-    )
+    assert any("LimitRange/usual" in line and line.endswith("exists from the beginning") for line in system.assumptions)
 
 
 @pytest.mark.slow

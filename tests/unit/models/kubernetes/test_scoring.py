@@ -8,7 +8,6 @@ from typing import Any
 
 import attrs
 import pytest
-from support.harness.notices import texts
 from support.kubernetes.clusters import (
     CONTROL_PLANE,
     WORKER,
@@ -348,7 +347,7 @@ def test_a_check_that_begins_anywhere_goes_on_by_scores() -> None:
     assert (
         "the check also begins in placements that the scheduler would not choose, because some pods are spread by a "
         "Service that may be created after them"
-    ) in texts(system.assumptions)
+    ) in system.assumptions
 
 
 def test_the_control_plane_is_scored_where_it_is_feasible() -> None:

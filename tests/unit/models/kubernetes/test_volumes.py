@@ -6,7 +6,6 @@ Source: https://kubernetes.io/docs/concepts/storage/persistent-volumes/
 from typing import Any
 
 import pytest
-from support.harness.notices import texts
 from support.kubernetes.clusters import (
     CLAIMED,
     USED,
@@ -178,7 +177,7 @@ def test_what_nobody_said_about_volumes_is_assumed_once() -> None:
         workers=2,
         properties=(),
     )
-    says = [line for line in texts(system.assumptions) if "StorageClass" in line or "Claim" in line]
+    says = [line for line in system.assumptions if "StorageClass" in line or "Claim" in line]
 
     assert [line.partition(",")[0] for line in says] == [
         "The default StorageClass is unknown",

@@ -7,7 +7,6 @@ from functools import cache
 from typing import Any
 
 import pytest
-from support.harness.notices import texts
 from support.kubernetes.clusters import (
     CONTROL_PLANE,
     OTHERS_ONLY,
@@ -116,7 +115,7 @@ def test_a_webhook_that_cannot_refuse_costs_nothing(document: str) -> None:
     (c,) = system.initial_states
 
     assert (c.scope.webhooks, dict(c.webhook_configurations)) == ((), {})
-    assert sum("policy.example.com" in line for line in texts(system.assumptions)) == 1
+    assert sum("policy.example.com" in line for line in system.assumptions) == 1
     assert is_enabled(silent(c), replicaset_controller.create_pod, WEB_1)
 
 
