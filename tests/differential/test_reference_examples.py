@@ -18,6 +18,7 @@ from support.kubernetes.drills import drill_cells
 from clusterproof.checker.k8s.drill.reference.entries import is_dump
 from clusterproof.checker.k8s.events.catalogue import CHECKED_EVENTS
 from clusterproof.checker.results.codes import CODES
+from clusterproof.checker.results.event_names import stored_event
 
 pytestmark = pytest.mark.slow
 
@@ -56,7 +57,8 @@ def both_results(text: str, folder: Path) -> Iterator[Results]:
     file.write_text(text)
     options = ["--event=all", "--cores=1", "--try-fixes=off", "--bound=states=1000", f"--json={written}"]
     check = run_command("check", "-f", str(file), *options).data
-    events = [name for name in CHECKED_EVENTS if any(each["event"] == name for each in check["cells"])]
+    asked = {each["event"] for each in check["cells"]}
+    events = [name for name in map(stored_event, CHECKED_EVENTS) if name in asked]
     drill = drill_cells(" ".join(events), text).data
     return (Results(drill, check, event) for event in events)
 
