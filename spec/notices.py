@@ -18,6 +18,8 @@ class Place(Enum):
     """There too, before all others and only as a short form: it is about which objects are deployed."""
     WITHOUT_TABLE = auto()
     """There too, unless there is a table of events, which says the same."""
+    BESIDE_FINDINGS = auto()
+    """There too, if something is REFUTED, because a finding may rest on it."""
     DETAILS = auto()
     """Nowhere, because it is a general assumption."""
     SCOPE = auto()

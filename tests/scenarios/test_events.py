@@ -101,7 +101,7 @@ def test_invented_nodes_raise_no_alarm(name):
     found = run_on(f"{EXPLORE} --event all", *SOUND[name])
 
     assert found.code == 0, found.said
-    assert "--nodes" in found.screen.partition("Assumed")[2]
+    assert any("--nodes" in each for each in found.data["assumptions"])
 
 
 def test_described_nodes_keep_their_size():
