@@ -21,7 +21,7 @@ from support.kubernetes.builder import (
     workload,
 )
 
-from clusterproof.checker.answering import check_trials
+from clusterproof.checker.answering import checking
 from clusterproof.checker.cli import main
 from clusterproof.checker.reports.files import html_report
 from clusterproof.checker.running.groups import confirming
@@ -155,13 +155,13 @@ def test_a_crowded_cluster_keeps_its_finding(press, monkeypatch):
 
 def test_half_a_trial_is_no_trial(press, monkeypatch):
     """The search that is missing could show that the fix does harm."""
-    check_subject = check_trials.check_subject
+    check_subject = checking.check_subject
 
     def with_a_signal(*given):
         press("k8s.recovery.searches.event_search.with_audit")
         return check_subject(*given)
 
-    monkeypatch.setattr(check_trials, "check_subject", with_a_signal)
+    monkeypatch.setattr(checking, "check_subject", with_a_signal)
     found = check("--event upgrade --event worker-lost", *BLOCKED[1:])
 
     assert found.data["exit_code"] == 1
