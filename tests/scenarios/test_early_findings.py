@@ -166,7 +166,9 @@ def test_only_a_certain_failure_ends_other_groups(no_time_after_failure, tmp_pat
     assert found == {Verdict.REFUTED, Verdict.REFUTED if accept else Verdict.UNDETERMINED}
 
 
-@pytest.mark.parametrize(("search", "inner"), [(check, "check_system"), (explore, "explore_system")])
+@pytest.mark.parametrize(
+    ("search", "inner"), [(check, "testing.searches.checked"), (explore, "explore.explorer.explored")]
+)
 @pytest.mark.parametrize(("own", "expected"), [(700, GC_THRESHOLD), (0, 0)])
 def test_the_collector_is_restored(monkeypatch, search, inner, own, expected):
     """The collector seldom runs during a search, and has the user's setting even after an exception."""
@@ -176,8 +178,7 @@ def test_the_collector_is_restored(monkeypatch, search, inner, own, expected):
         seen.append(gc.get_threshold()[0])
         raise PropertyFailed
 
-    module = "testing.searches" if search is check else "explore"
-    monkeypatch.setattr(f"clusterproof.checker.{module}.{inner}", failing)
+    monkeypatch.setattr(f"clusterproof.checker.{inner}", failing)
     gc.set_threshold(own, 9, 8)
 
     with suppress(PropertyFailed):
