@@ -31,6 +31,7 @@ from clusterproof.checker.k8s.drill.simulate import strikes
 from clusterproof.checker.k8s.drill.simulate.capacity import has_ample_capacity
 from clusterproof.checker.k8s.events.catalogue import EVENTS
 from clusterproof.checker.request.request import Request
+from clusterproof.checker.results.event_names import stored_event
 from clusterproof.models.kubernetes.api import NodeSpec
 
 SPREAD = app("spread", replicas=2, pod=spread("spread", ZONE))
@@ -148,7 +149,7 @@ def test_an_event_that_is_not_played_would_tell_nothing() -> None:
     assert {row["events"]["all-pods-restart"]["outcome"] for row in rows} == {"down"}
     for row in rows:
         for event in (each for each in events if not each.only_endless):
-            seconds = [row["events"][name]["seconds"] for name in (event.name, *event.compared_with)]
+            seconds = [row["events"][stored_event(name)]["seconds"] for name in (event.name, *event.compared_with)]
             assert seconds[0] <= max(seconds[1:])
 
 
