@@ -42,8 +42,9 @@ _NOT_CHECKED = {
     Exemption.JOB: "Jobs ({names})",
     Exemption.BARE_POD: "pods that nothing replaces ({names})",
     Exemption.NO_PODS: "workloads with 0 replicas ({names})",
+    Exemption.UNKNOWN_KIND: "any pods made by {names}",
 }
-"""Their words on the first screen. A caveat, a warning, the list of what may wait or `-v` tells the others."""
+"""Their words on the first screen. A caveat, a warning or the list of what may wait tells the other exemptions."""
 
 
 class WhyOpen(Enum):

@@ -40,7 +40,7 @@ def answers(ran):
 
 def test_each_owner_has_an_answer():
     """Rows have verdicts, counting answers for other pods, and the rest is exempt."""
-    ran = run_on(f"{LOST} -v", *WEB, *operated("broker", 100, "n1"), job(), GADGET)
+    ran = run_on(LOST, *WEB, *operated("broker", 100, "n1"), job(), GADGET)
 
     assert ran.code == 0
     assert answers(ran) == {"web": "verdict", "broker": "capacity", "migrate": "job", "db": "unknown-kind"}

@@ -120,8 +120,8 @@ _GROUPS_WITHOUT_PODS = (
 _KINDS_OF_RULES = re.compile(r"(Class|Constraints|Definition|Policy|Rule|Runtime)$")
 """Matches kinds that describe the pods of other objects, and so may list containers without running any."""
 _KINDS_WITHOUT_PODS = re.compile(
-    r"(Backup|Binding|Bucket|Claim|Config|Configuration|Dashboard|Datasource|Filter|Group|Identity|Link|Pool|Profile|"
-    r"Repository|Role|Route|Schedule|Secret|Stream|Topic|User)$"
+    r"(Backup|Binding|Bucket|Claim|Config|Configuration|Dashboard|Datasource|Filter|Group|Identity|Item|Link|Location|"
+    r"Pool|Profile|Repository|Role|Route|Schedule|Secret|Stream|Topic|User)$"
 )
 """Matches kinds that seldom have pods."""
 

@@ -127,6 +127,8 @@ def test_the_files_of_helm_get_their_own_advice(content: bytes, advice: str) -> 
         ("WorkerPool", "ci.example.com", {"resources": {"limits": {"cpu": 1}}}, True),
         ("NightlyBackup", "ci.example.com", {"image": "dump:1"}, True),
         ("StoragePool", "ci.example.com", {"access": "private"}, False),
+        ("OnePasswordItem", "onepassword.com", {"itemPath": "vaults/a"}, False),
+        ("BackupStorageLocation", "velero.io", {"bucket": "a"}, False),
         ("ClusterPolicy", "kyverno.io", {"image": "!*:latest"}, False),
     ],
 )
