@@ -70,7 +70,7 @@ def test_a_check_that_a_refutation_ended_proposes_the_rest(command: Any) -> None
 
 @pytest.mark.slow
 def test_a_check_without_an_answer_proposes_a_drill(command: Any) -> None:
-    """Where a complete search takes too long, the report names the bound and the drill."""
+    """Where a complete search takes too long, the whole report names the bound and the drill."""
     ran = command(
         "check",
         "hello-server",
@@ -81,6 +81,7 @@ def test_a_check_without_an_answer_proposes_a_drill(command: Any) -> None:
         "off",
         "--bound",
         "states=50",
+        "-v",
     )
 
     assert (ran.code, "--bound states=" in ran.screen, "clusterproof drill" in ran.screen) == (3, True, True)

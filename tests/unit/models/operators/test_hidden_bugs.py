@@ -10,8 +10,10 @@ import requests
 from support.operators.checking import Thing, answers, happened, new, system_of
 
 from clusterproof import SpecError
-from clusterproof.notices import Place, as_notices, texts_at
+from clusterproof.checker.check.assumptions import assumptions_of
+from clusterproof.notices import Place, texts_at
 from clusterproof.operators import apply, delete, edit
+from clusterproof.runtime.compiled import Compiled
 
 CRASH = {"crash": 1}
 BUSY = set()
@@ -403,7 +405,7 @@ def test_misspelled_field_is_named_on_the_first_screen():
     """An edit of a field that the schema lacks changes nothing, so the verdict says so."""
     user = [apply(config_map("c")), new(), edit("ConfigMap/c", dta={"a": "b"})]
     system = system_of(lambda api, name: api.find("Thing", name), user)
-    assert texts_at(as_notices(system.assumptions), Place.ASSUMED) == [
+    assert texts_at(assumptions_of(Compiled(system)), Place.ASSUMED) == [
         "it is right that the operator changes only the objects for which it is called",
         "the step `edit ConfigMap/c` does not set dta: the schema has no such field",
     ]

@@ -5,11 +5,13 @@ from support.harness.notices import texts
 from support.operators.checking import answers, happened, new
 
 from clusterproof import SpecError
+from clusterproof.checker.check.assumptions import assumptions_of
 from clusterproof.checker.testing import PropertyFailed, assert_fixed
 from clusterproof.models.operators.history import operator_model
 from clusterproof.models.operators.oracle.oracle import Oracle
-from clusterproof.notices import Place, as_notices, texts_at
+from clusterproof.notices import Place, texts_at
 from clusterproof.operators import delete, edit, wait
+from clusterproof.runtime.compiled import Compiled
 
 pytestmark = pytest.mark.slow
 
@@ -191,7 +193,7 @@ def test_error_without_any_fault_is_on_the_first_screen(kopf_system):
             except Exception:
                 logger.exception("failed")
     """
-    shown = texts_at(as_notices(kopf_system(source, [new()]).assumptions), Place.ASSUMED)
+    shown = texts_at(assumptions_of(Compiled(kopf_system(source, [new()]))), Place.ASSUMED)
 
     assert "typo raises KeyError: 'szie' at operator.py:" in shown[0]
     assert "it logs ZeroDivisionError" in shown[1]
