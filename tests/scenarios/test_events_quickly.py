@@ -9,8 +9,9 @@ from support.kubernetes.checked_dumps import checked
 from support.kubernetes.event_pairs import PAIR_OF_EVENT
 
 from clusterproof.checker.k8s.events.catalogue import CHECKED_EVENTS
+from clusterproof.checker.results.event_names import stored_event
 
-pytestmark = pytest.mark.parametrize("event", CHECKED_EVENTS)
+pytestmark = pytest.mark.parametrize("event", [*map(stored_event, CHECKED_EVENTS)])
 
 
 def check(folder, event, objects):

@@ -68,7 +68,7 @@ def test_an_operator_inside_an_event_loop(tmp_path):
     assert asyncio.run(cell()) == {}
 
 
-def twice(number: int) -> "int":  # noqa: UP037  (compiled loops have their annotations as texts)
+def twice(number: int) -> int:
     return 2 * number
 
 
