@@ -46,6 +46,16 @@ class Place(Enum):
     """Nowhere: the model ignores something that cannot change a verdict."""
     SPEED = auto()
     """Among the warnings, but neither `--strict` nor a test minds it."""
+    REASON = auto()
+    """In the reason for a verdict."""
+    COUNT = auto()
+    """There too, unless the report tells the reason once for several verdicts."""
+    GROWTH = auto()
+    """There too, in place of the advice to search longer: a field may grow without end."""
+    HINDERED = auto()
+    """There too, unless the report shows the other finding, which has kept the search from this verdict."""
+    HINT = auto()
+    """On a line of its own after the reason, because it says what to write."""
 
 
 OF_READING = Place.ASSUMED, Place.UNREAD, Place.OTHER_ENVIRONMENTS

@@ -19,9 +19,8 @@ from clusterproof.checker.check.selection import instances_of, out_of_scope, res
 from clusterproof.checker.interrupts import deferred_interrupts
 from clusterproof.checker.results.audit import Audit
 from clusterproof.checker.results.evidence import Kind, Source
-from clusterproof.checker.results.reasons import joined_reasons
 from clusterproof.checker.results.result import CheckResult, PropertyResult
-from clusterproof.checker.results.stop_reason import NO_TIME, StoppedBy
+from clusterproof.checker.results.stop_reason import NO_TIME, StoppedBy, StopReason
 from clusterproof.checker.results.trace import Trace
 from clusterproof.checker.results.verdict import Verdict
 from clusterproof.checker.results.withdrawn_proofs import with_disputes_settled
@@ -99,7 +98,7 @@ def _with_findings(results: Sequence[PropertyResult], found: Sequence[PropertyRe
 
     def disputed(one: PropertyResult) -> PropertyResult:
         finding = findings.pop(one.key)
-        finding = finding.with_evidence(Kind.CONTRADICTION, Source.AUDIT, joined_reasons([finding.reason, REPORT_IT]))
+        finding = finding.with_evidence(Kind.CONTRADICTION, Source.AUDIT, *finding.reasons, REPORT_IT)
         return attrs.evolve(finding, reductions=one.reductions)
 
     return tuple(disputed(one) if one.needs_audit and one.key in findings else one for one in results)
@@ -139,7 +138,7 @@ class _Runs:
         simulated = self.starts.simulated_steps * (1 + STEPS_PER_CALL * CALLS_PER_SIMULATED_STEP)
         return self.count + simulated + sum(map(cost_of, self._contexts))
 
-    def take(self, steps: int) -> tuple[list[PropertyResult], str]:
+    def take(self, steps: int) -> tuple[list[PropertyResult], StopReason | None]:
         """Take runs until one breaks a property or they have cost `steps`.
 
         Returns the findings of the last run, and the reason if the runs were cut short.
@@ -149,10 +148,10 @@ class _Runs:
                 while self.property_instances and self._cost() < steps:
                     self.watchdog.poll()
                     if found := self._run():
-                        return found, ""
+                        return found, None
         except Cut as cut:
             return [], NO_TIME if cut.why.by is StoppedBy.SECONDS else cut.why
-        return [], ""
+        return [], None
 
     def _run(self) -> list[PropertyResult]:
         """Take one more run, and return its findings."""

@@ -10,13 +10,14 @@ from clusterproof.checker.check.single_faults import Results
 from clusterproof.checker.results.audit import Ticking
 from clusterproof.checker.results.limit_kinds import LimitKind
 from clusterproof.checker.results.result import PropertyResult, apply_limits
-from clusterproof.checker.results.stop_reason import BoundReached, StoppedBy, stopped_by
+from clusterproof.checker.results.stop_reason import StoppedBy, StopReason, names_a_bound, stopped_by
 from clusterproof.checker.results.verdict import Verdict
 from clusterproof.checker.search.shared.answers import EngineRun, has_clock
 from clusterproof.checker.search.shared.fixed_claims import fixed_claims_of
 from clusterproof.checker.search.shared.monitor import LIVENESS
 from clusterproof.checker.search.shared.slow_steps import own_slow_steps
 from clusterproof.limits import Limit
+from clusterproof.notices import Notice
 from clusterproof.runtime.clock import LAST_SECONDS, TICKS, seconds_left
 from clusterproof.runtime.compiled import Compiled
 from clusterproof.runtime.instances import PropertyInstance
@@ -39,8 +40,8 @@ STOPS = 12
 Search = Callable[[Sequence[PropertyInstance], int, int], tuple[Results, Ticking]]
 """Searches for some properties, with a stride of the clock and an allowance of states."""
 
-SearchInHalves = Callable[[Sequence[PropertyInstance], int, int], EngineRun | str]
-"""The same with a clock that counts half seconds, and without traces. A text says why the search cannot start."""
+SearchInHalves = Callable[[Sequence[PropertyInstance], int, int], EngineRun | StopReason]
+"""The same with a clock that counts half seconds, and without traces. A reason says why the search cannot start."""
 
 
 def has_early_steps(compiled: Compiled) -> bool:
@@ -79,7 +80,7 @@ def repeat_proofs(compiled: Compiled, results: Results, search: Search) -> Ticki
         return None
     longest = max(seconds_left(value) for slot in compiled.clock_slots for value in compiled.schema.decode[slot])
     states = 0
-    cut = f"a timer of {longest:,} seconds is too long to count down"
+    cut = Notice(f"a timer of {longest:,} seconds is too long to count down")
     for stride, is_proof in _searches(len(compiled.clock_slots), longest):
         found, extent = search(tuple(left), stride, PROOF_STATES if is_proof else REFUTATION_STATES)
         states += extent.states
@@ -90,8 +91,8 @@ def repeat_proofs(compiled: Compiled, results: Results, search: Search) -> Ticki
         if not left:
             return Ticking(states=states)
         if is_proof or stopped_by(extent.cut) is StoppedBy.USER:
-            cut = extent.cut or found[left[0]].reason
-    why = f"the search in between stopped at {cut}" if isinstance(cut, BoundReached) else cut
+            cut = extent.cut or Notice(found[left[0]].reason)
+    why = f"the search in between stopped at {cut}" if names_a_bound(cut) else str(cut)
     for instance in left:
         results[instance] = apply_limits(results[instance], [Limit(LimitKind.JUMPING_CLOCK, detail=why)])
     return Ticking(states=states, cut=cut)
@@ -112,9 +113,9 @@ def repeat_in_halves(compiled: Compiled, results: Results, search: SearchInHalve
     if is_limited or not (left and _has_slow_steps(compiled) and may_be_short):
         return
     stride = LAST_SECONDS if len(compiled.clock_slots) == 1 and not compiled.ticks else TICKS
-    run = search(left, stride, HALVES_STATES) if compiled.schema.is_own else "a cluster has only whole ones"
-    verdicts = {} if isinstance(run, str) else {each.instance: each.verdict for each in run.answers}
-    cut = run if isinstance(run, str) else run.cut
+    run = search(left, stride, HALVES_STATES) if compiled.schema.is_own else StopReason("a cluster has only whole ones")
+    verdicts = {} if isinstance(run, StopReason) else {each.instance: each.verdict for each in run.answers}
+    cut = run if isinstance(run, StopReason) else run.cut
     for instance in (each for each in left if verdicts.get(each) is not Verdict.PROVED):
         is_open = cut and verdicts.get(instance) is not Verdict.REFUTED
         why = f"the search with half seconds did not end: {cut}" if is_open else "it fails with half seconds"

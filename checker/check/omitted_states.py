@@ -20,9 +20,9 @@ def for_all_initial_states(
     An omitted state permutes interchangeable objects. So a verdict for one object holds only if all objects that are
     interchangeable with it have the same verdict.
     """
-    initial = whole.system.initial
+    initial, doubt = whole.system.initial, (Kind.DOUBT_ABOUT_STATES, Source.MODEL)
     if isinstance(initial, Representatives) and initial.missing:
-        return {instance: _undetermined(result, initial.missing) for instance, result in results.items()}
+        return {instance: result.with_evidence(*doubt, initial.missing) for instance, result in results.items()}
     if not whole.system.exchanged:
         return results
     acting = may_depend_on_names(whole.system)
@@ -37,14 +37,9 @@ def for_all_initial_states(
             )
         else:
             return result
-        return _undetermined(result, why)
+        return result.with_evidence(*doubt, why)
 
     return {instance: checked(instance, result) for instance, result in results.items()}
-
-
-def _undetermined(result: PropertyResult, why: str) -> PropertyResult:
-    """The result as UNDETERMINED, if another state could change its verdict."""
-    return result.with_evidence(Kind.DOUBT_ABOUT_STATES, Source.MODEL, why)
 
 
 def _may_differ(result: PropertyResult) -> bool:

@@ -100,7 +100,7 @@ def _ask(opinion: _Opinion, result: CheckResult, options: Options) -> SecondOpin
     semantics = Semantics(compiled.system, ticks=compiled.ticks)
     obligations = [each for each in (*opinion.proved, *opinion.unreached) if each.prop is not NO_DEADLOCK]
     whole, sample = Graph(semantics, obligations), Graph(semantics, obligations)
-    is_complete, cut = False, ""
+    is_complete, cut = False, None
     skips_seconds = has_early_steps(compiled)
     with deferred_interrupts() as interrupted:
         watchdog = Watchdog(options, interrupted)

@@ -11,7 +11,6 @@ from attrs import field
 
 from clusterproof.checker.check.restriction import Restriction
 from clusterproof.checker.results.evidence import Kind, Source
-from clusterproof.checker.results.reasons import joined_reasons
 from clusterproof.checker.results.result import PropertyResult
 from clusterproof.checker.results.stop_reason import FIRST_REFUTATION, StoppedBy, stopped_by
 from clusterproof.checker.results.verdict import Verdict
@@ -182,7 +181,7 @@ def search_stepwise(
             )
         if result.verdict is Verdict.UNDETERMINED:
             notes = _describe(faults, held[instance], held_calmly[instance])
-            result = result.explained(joined_reasons([result.reason, *notes]))
+            result = result.explained(*result.reasons, *notes)
         results[instance] = result
     return results, stage == stages[-1]
 

@@ -3,6 +3,7 @@
 from typing import Any
 
 from clusterproof.data_classes import frozen
+from clusterproof.notices import Notice
 
 
 @frozen(kw_only=True)
@@ -13,7 +14,7 @@ class Audit:
     steps: int = 0
     failed: bool = False
     """Whether a run contradicts a proof."""
-    cut: str = ""
+    cut: Notice | None = None
     """The reason why the runs ended early."""
 
     def __add__(self, other: Audit) -> Audit:
@@ -22,7 +23,7 @@ class Audit:
 
     def to_json(self) -> dict[str, Any]:
         """As JSON."""
-        return {"runs": self.runs, "steps": self.steps, "failed": self.failed, "stopped_by": self.cut or None}
+        return {"runs": self.runs, "steps": self.steps, "failed": self.failed, "stopped_by": self.cut and self.cut.text}
 
 
 @frozen(kw_only=True)
@@ -41,7 +42,7 @@ class SecondOpinion:
     """Whether these include all states of the proofs. Otherwise they are a sample."""
     failed: bool = False
     """Whether it contradicts a verdict."""
-    cut: str = ""
+    cut: Notice | None = None
     """The reason why it stopped early."""
 
     def to_json(self) -> dict[str, Any]:
@@ -51,7 +52,7 @@ class SecondOpinion:
             "complete": self.is_complete,
             "replayed": self.replayed,
             "failed": self.failed,
-            "stopped_by": self.cut or None,
+            "stopped_by": self.cut and self.cut.text,
         }
 
 
@@ -60,9 +61,9 @@ class Ticking:
     """The searches that repeat proofs with faults and slow steps between two timers."""
 
     states: int
-    cut: str = ""
+    cut: Notice | None = None
     """The reason why some proofs do not cover every second."""
 
     def to_json(self) -> dict[str, Any]:
         """As JSON."""
-        return {"states": self.states, "stopped_by": self.cut or None}
+        return {"states": self.states, "stopped_by": self.cut and self.cut.text}

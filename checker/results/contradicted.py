@@ -8,7 +8,6 @@ from clusterproof.checker.results.cell import EventCell, joined_cell
 from clusterproof.checker.results.contradiction import Contradiction
 from clusterproof.checker.results.evidence import Kind, Source
 from clusterproof.checker.results.property_names import CONVERGE, DRAIN
-from clusterproof.checker.results.reasons import joined_reasons
 from clusterproof.checker.results.result import CheckResult, PropertyResult
 from clusterproof.checker.results.verdict import Verdict
 from clusterproof.groups import grouped
@@ -30,17 +29,20 @@ def with_contradictions(result: CheckResult, found: Sequence[Contradiction]) -> 
         return _without_proof(one, [each.text for each in own], own)
 
     cells = (cell_without_proof(e, [each.text for each in by_cell[e.key]], by_cell[e.key]) for e in result.cells)
-    properties = (*map(limited, result.properties), *(_own_verdict(each) for each in found if each.own_evidence))
+    properties = (
+        *map(limited, result.properties),
+        *(_own_verdict(each, each.own_evidence) for each in found if each.own_evidence),
+    )
     return attrs.evolve(result, cells=tuple(cells), properties=properties)
 
 
 def _without_proof[T: (PropertyResult, EventCell)](one: T, texts: Sequence[str], broken: Sequence[Contradiction]) -> T:
     if not texts or one.verdict not in (Verdict.PROVED, Verdict.UNDETERMINED):
         return one
-    doubt = "" if one.verdict is Verdict.PROVED or one.found_nothing else one.reason
-    only = () if doubt else tuple(dict.fromkeys(broken))
+    doubts = () if one.verdict is Verdict.PROVED or one.found_nothing else one.reasons
+    only = () if doubts else tuple(dict.fromkeys(broken))
     undecided = attrs.evolve(one, broken_now=only).with_evidence(Kind.GAP, Source.DUMP)
-    return undecided.explained(joined_reasons([*texts, doubt]))
+    return undecided.explained(*texts, *doubts)
 
 
 def cell_without_proof(cell: EventCell, texts: Sequence[str], broken: Sequence[Contradiction] = ()) -> EventCell:
@@ -51,7 +53,7 @@ def cell_without_proof(cell: EventCell, texts: Sequence[str], broken: Sequence[C
     return joined_cell(cell.key, (_without_proof(each, texts, broken) for each in parts))
 
 
-def _own_verdict(found: Contradiction) -> PropertyResult:
+def _own_verdict(found: Contradiction, kind: Kind) -> PropertyResult:
     name = DRAIN if found.only_drains else CONVERGE
     own = PropertyResult(name=name, object_name=found.about, broken_now=(found,))
-    return own.with_evidence(found.own_evidence or Kind.GAP, Source.DUMP, found.text)
+    return own.with_evidence(kind, Source.DUMP, found.text)

@@ -10,8 +10,11 @@ from typing import NamedTuple, Self
 
 import attrs
 
+from clusterproof.checker.results.reasons import Reasons, as_reasons, in_one_text
+from clusterproof.checker.results.stop_reason import StoppedBy, stopped_by
 from clusterproof.checker.results.verdict import Verdict
 from clusterproof.data_classes import frozen
+from clusterproof.notices import Notice
 
 
 class Kind(Enum):
@@ -68,7 +71,12 @@ class Evidence(NamedTuple):
 
     kind: Kind
     source: Source
-    reason: str = ""
+    reasons: Reasons
+
+    @classmethod
+    def of(cls, kind: Kind, source: Source, *reasons: str | Notice | None) -> Self:
+        """The evidence with those of the reasons that are not empty."""
+        return cls(kind, source, as_reasons(reasons))
 
 
 class Decision(NamedTuple):
@@ -78,7 +86,7 @@ class Decision(NamedTuple):
     by: Evidence
 
 
-NO_ANSWER = Evidence(Kind.GAP, Source.SEARCH, "it got no answer")
+NO_ANSWER = Evidence.of(Kind.GAP, Source.SEARCH, "it got no answer")
 
 ON_EVERY_STATE = frozenset({Kind.PROOF, Kind.UNREACHABLE, Kind.NO_CLAIM})
 """The answers that a further state could change."""
@@ -128,24 +136,33 @@ class Judged:
         return self.decision.verdict
 
     @property
+    def reasons(self) -> Reasons:
+        """The parts of `reason`."""
+        return self.decision.by.reasons
+
+    @property
     def reason(self) -> str:
         """The explanation of any verdict except PROVED, or why nothing was checked."""
-        return self.decision.by.reason
+        return in_one_text(self.reasons)
+
+    def is_stopped_by(self, what: StoppedBy) -> bool:
+        """Whether its reason says that this has stopped its search."""
+        return what in map(stopped_by, self.reasons)
 
     @property
     def decided_by(self) -> Kind:
         """The kind of the evidence that has decided."""
         return self.decision.by.kind
 
-    def with_evidence(self, kind: Kind, source: Source, reason: str = "") -> Self:
+    def with_evidence(self, kind: Kind, source: Source, *reasons: str | Notice | None) -> Self:
         """The same with one more piece of evidence."""
-        return attrs.evolve(self, evidence=(*self.evidence, Evidence(kind, source, reason)))
+        return attrs.evolve(self, evidence=(*self.evidence, Evidence.of(kind, source, *reasons)))
 
-    def answered_instead(self, kind: Kind, source: Source, reason: str = "") -> Self:
+    def answered_instead(self, kind: Kind, source: Source, *reasons: str | Notice | None) -> Self:
         """The same for another question, about which the evidence so far says nothing."""
-        return attrs.evolve(self, evidence=(Evidence(kind, source, reason),))
+        return attrs.evolve(self, evidence=(Evidence.of(kind, source, *reasons),))
 
-    def explained(self, reason: str) -> Self:
+    def explained(self, *reasons: str | Notice | None) -> Self:
         """The same verdict in other words."""
         others = (each for each in self.evidence if each != self.decision.by)
-        return attrs.evolve(self, evidence=(self.decision.by._replace(reason=reason), *others))
+        return attrs.evolve(self, evidence=(self.decision.by._replace(reasons=as_reasons(reasons)), *others))

@@ -13,7 +13,6 @@ from clusterproof.checker.results.displayed import Displayed
 from clusterproof.checker.results.event_names import stored_event, with_event_names
 from clusterproof.checker.results.evidence import ON_EVERY_STATE, Judged, Kind, Source
 from clusterproof.checker.results.limit_kinds import LimitKind
-from clusterproof.checker.results.reasons import joined_reasons, parts_of
 from clusterproof.checker.results.reductions import Reduction, in_order, is_reduced, reductions_json
 from clusterproof.checker.results.scenarios import PlayedScenarios
 from clusterproof.checker.results.statistics import FunctionStatistics
@@ -109,14 +108,14 @@ class PropertyResult(Judged, Displayed):
     @property
     def is_voided(self) -> bool:
         """Whether it is UNDETERMINED because the model leaves something out."""
-        return self.verdict is Verdict.UNDETERMINED and any(each.kind.effect is Effect.VOIDS for each in self.limits)
+        return self.verdict is Verdict.UNDETERMINED and bool(voiding(self.limits))
 
     @property
     def is_gap(self) -> bool:
         """Whether a random search leaves it UNDETERMINED for another reason than chance. A goal may be met by luck."""
         if self.verdict is not Verdict.UNDETERMINED or self.found_nothing:
             return False
-        is_cut = any(isinstance(each, StopReason) for each in parts_of(self.reason))
+        is_cut = any(isinstance(each, StopReason) for each in self.reasons)
         return self.kind != "reachable" or self.vacuous or is_cut
 
     @property
@@ -140,15 +139,10 @@ class PropertyResult(Judged, Displayed):
         is_audited = Reduction.PERSISTENT_SETS in self.rests_on and Reduction.COMPOSITION not in self.rests_on
         return self.verdict is Verdict.PROVED and is_reduced(self.rests_on) and not is_audited
 
-    def keeping(self, traces: Iterable[Trace], source: Source, doubt: str) -> Self:
+    def keeping(self, traces: Iterable[Trace], source: Source, doubt: str | Notice) -> Self:
         """The result with only these of its traces. doubt: why the others do not count, in case none is left."""
         kept = attrs.evolve(self, traces=tuple(traces))
         return kept if kept.traces else kept.with_evidence(Kind.DOUBT_ABOUT_TRACES, source, doubt)
-
-
-def has_interrupted_search(result: CheckResult) -> bool:
-    """Whether Ctrl-C has ended one of its searches."""
-    return any(stopped_by(each.cut) is StoppedBy.USER for each in result.explorations)
 
 
 def limited(result: PropertyResult, limits: Iterable[Limit]) -> PropertyResult:
@@ -159,23 +153,23 @@ def limited(result: PropertyResult, limits: Iterable[Limit]) -> PropertyResult:
 def apply_limits(result: PropertyResult, limits: Iterable[Limit]) -> PropertyResult:
     """Apply limits to a result that a state beyond them could change."""
     result = attrs.evolve(result, limits=tuple(dict.fromkeys((*result.limits, *limits))))
-    voiding = [str(each) for each in result.limits if each.kind.effect is Effect.VOIDS]
     is_misspelt = any(each.kind is LimitKind.UNKNOWN_LABEL for each in result.limits)  # so it may have made no claim
-    if voiding and (result.verdict is Verdict.PROVED or (result.vacuous and is_misspelt)):
-        return result.with_evidence(Kind.GAP, Source.MODEL, joined_reasons(voiding))
+    has_passed = result.verdict is Verdict.PROVED or result.is_simulated or result.found_nothing
+    if (void := voiding(result.limits)) and (has_passed or (result.vacuous and is_misspelt)):
+        return result.with_evidence(Kind.GAP, Source.MODEL, *map(str, void))
     if result.verdict is Verdict.REFUTED:  # a goal that no state meets
-        return result.explained(joined_reasons([result.reason, *map(str, result.limits)]))
+        return result.explained(*result.reasons, *map(str, result.limits))
     return result
 
 
 def unless_voided(result: PropertyResult, limits: Iterable[Limit]) -> PropertyResult:
     """The result of random runs. That they have found nothing says nothing if a limit would void even a proof."""
-    voiding = tuple(dict.fromkeys(each for each in limits if each.kind.effect is Effect.VOIDS))
-    if voiding and result.found_nothing:
-        return attrs.evolve(result, limits=voiding).with_evidence(
-            Kind.GAP, Source.MODEL, joined_reasons(map(str, voiding))
-        )
-    return result
+    return apply_limits(result, voiding(limits)) if result.found_nothing else result
+
+
+def voiding(limits: Iterable[Limit]) -> list[Limit]:
+    """The limits that leave no proof."""
+    return [each for each in limits if each.kind.effect is Effect.VOIDS]
 
 
 def but(limits: Iterable[Limit]) -> str:
@@ -194,12 +188,12 @@ class SearchCounts:
     """The functions because of which symmetry reduction was dropped, each with the name of the id type."""
     full_states: int = 0
     """An upper bound on the states without merging; 0 if unknown. docs/adr/symmetry.md says when it is exact."""
-    states: int
-    transitions: int
-    stuttering: int
+    states: int = 0
+    transitions: int = 0
+    stuttering: int = 0
     """The number of outcomes that changed nothing."""
-    depth: int
-    seconds: float
+    depth: int = 0
+    seconds: float = 0.0
     cut: StopReason | None = None
     """The reason why the search stopped early; None if it did not."""
     exhausted: tuple[str, ...] = ()
@@ -369,6 +363,13 @@ class CheckResult(Displayed):
         """Whether every search saw every state of its scope, up to its reductions."""
         decisive = [one for one in self.explorations if not one.first_look]
         return bool(decisive) and all(one.exhaustive for one in decisive)
+
+    @property
+    def is_interrupted(self) -> bool:
+        """Whether Ctrl-C has ended a search or a test of its proofs, or has come between two of them."""
+        cuts = (each.cut for each in (*self.explorations, self.audit, self.second_opinion, self.ticking) if each)
+        answers: tuple[Judged, ...] = *self.properties, *self.cells
+        return StoppedBy.USER in map(stopped_by, cuts) or any(one.is_stopped_by(StoppedBy.USER) for one in answers)
 
     @property
     def verdict(self) -> Verdict | None:

@@ -1,8 +1,11 @@
 """The reasons why a search stops before it has seen all states."""
 
 from enum import Enum
-from typing import Self
 
+import attrs
+
+from clusterproof.data_classes import frozen
+from clusterproof.notices import Notice
 from clusterproof.runtime.value_limit import TooManyValuesError
 
 
@@ -22,135 +25,100 @@ class StoppedBy(Enum):
     OTHER = "something else"
 
 
-class StopReason(str):
-    """The reason why a search stopped: text for people, and `by` for code.
+@frozen(kw_only=True)
+class StopReason(Notice):
+    """The reason why a search stopped: a text for people, and `by` for code."""
 
-    It is a string, so programs can print or compare it like any text of a result.
-    """
+    by: StoppedBy = attrs.field(default=StoppedBy.OTHER, eq=False)
+    is_bound: bool = attrs.field(default=False, eq=False)
+    """Whether the text only names a bound, so that it can follow "stopped at"."""
+    is_share: bool = attrs.field(default=False, eq=False)
+    """Whether the search had only a part of that bound."""
+    quoted: StopReason | None = attrs.field(default=None, eq=False)
+    """The reason that the text contains."""
 
-    __slots__ = ("by",)
-    by: StoppedBy
-
-    def __new__(cls, text: str, by: StoppedBy = StoppedBy.OTHER) -> Self:
-        """Create a reason from its text and its kind."""
-        reason = super().__new__(cls, text)
-        reason.by = by
-        return reason
-
-    def with_time_limit(self, _limit: StopReason) -> StopReason:
+    def with_time_limit(self, limit: StopReason) -> StopReason:
         """The same reason, with this limit if it names a bound on seconds."""
+        if self.quoted:
+            quoted = self.quoted.with_time_limit(limit)
+            by = limit.by if self.by is StoppedBy.SECONDS else self.by
+            return attrs.evolve(self, text=self.text.replace(self.quoted.text, quoted.text), by=by, quoted=quoted)
+        if self == NO_TIME_FOR_LOOPS and limit.by is StoppedBy.REFUTATION:  # the user has set no bound on seconds
+            return StopReason(_ENDED_EARLY)
+        if self.is_bound and self.by is StoppedBy.SECONDS:
+            return share_of(limit) if self.is_share else limit
         return self
-
-
-class BoundReached(StopReason):
-    """A reason that names one of the bounds of a search, with its value."""
-
-    __slots__ = ()
-
-    def with_time_limit(self, limit: StopReason) -> StopReason:
-        """This limit instead of a bound on seconds."""
-        return limit if self.by is StoppedBy.SECONDS else self
-
-
-class _Share(BoundReached):
-    __slots__ = ()
-
-    def with_time_limit(self, limit: StopReason) -> StopReason:
-        return share_of(super().with_time_limit(limit))
-
-
-class _AfterRefutation(StopReason):
-    __slots__ = ()
 
 
 _ENDED_EARLY = "the search ended early, because it had already found a counterexample"
 
+INTERRUPTED = StopReason("interrupted", by=StoppedBy.USER)
+FIRST_REFUTATION = StopReason("stopped at the first refutation", by=StoppedBy.REFUTATION)
+ALL_DECIDED = StopReason("every property is decided", by=StoppedBy.DECISION)
+USER_ERROR = StopReason("an error", by=StoppedBy.ERROR)
+NO_TIME = StopReason("no time left", by=StoppedBy.SECONDS)
+NO_TIME_FOR_LOOPS = StopReason("the bound on seconds left no time to look for endless runs")
+
 
 def share_of(limit: StopReason) -> StopReason:
     """A search has used up its part of a time limit, so the check may end well before that limit."""
-    if isinstance(limit, _AfterRefutation):  # the user has set no such limit
-        return StopReason(_ENDED_EARLY, limit.by)
-    return limit if isinstance(limit, _Share) else _Share(f"its share of {limit}", limit.by)
+    if not limit.is_bound:  # the time after a refutation, which the user has not set
+        return StopReason(_ENDED_EARLY, by=limit.by)
+    return limit if limit.is_share else attrs.evolve(limit, text=f"its share of {limit}", is_share=True)
 
 
-class _NoTimeForLoops(StopReason):
-    __slots__ = ()
-
-    def with_time_limit(self, limit: StopReason) -> StopReason:
-        """The time after a refutation reaches a search as a bound on seconds, although the user has set none."""
-        if limit.by is StoppedBy.REFUTATION:
-            return StopReason(_ENDED_EARLY)
-        return self
+def as_stop_reason(why: str | Notice) -> StopReason:
+    """The same text as the reason why a search has not seen all states, although no bound has stopped that search."""
+    return StopReason(str(why), quoted=why if isinstance(why, StopReason) else None)
 
 
-class _Quoting(StopReason):
-    __slots__ = ("after", "before", "quoted")
-    before: str
-    quoted: str
-    after: str
-
-    def with_time_limit(self, limit: StopReason) -> StopReason:
-        by = limit.by if self.by is StoppedBy.SECONDS else self.by
-        return quoting(self.before, with_bound(self.quoted, limit), self.after, by=by)
-
-
-def quoting(before: str, quoted: str, after: str = "", *, by: StoppedBy = StoppedBy.OTHER) -> StopReason:
-    """A reason with words around another one, which it keeps for `with_time_limit`."""
-    made = _Quoting(f"{before}{quoted}{after}", by)
-    made.before, made.quoted, made.after = before, quoted, after
-    return made
-
-
-def with_bound(reason: str, limit: StopReason) -> str:
+def with_bound(reason: Notice, limit: StopReason) -> Notice:
     """A reason with this time limit instead of another one."""
     return reason.with_time_limit(limit) if isinstance(reason, StopReason) else reason
 
 
-INTERRUPTED = StopReason("interrupted", StoppedBy.USER)
-FIRST_REFUTATION = StopReason("stopped at the first refutation", StoppedBy.REFUTATION)
-ALL_DECIDED = StopReason("every property is decided", StoppedBy.DECISION)
-USER_ERROR = StopReason("an error", StoppedBy.ERROR)
-NO_TIME = StopReason("no time left", StoppedBy.SECONDS)
-NO_TIME_FOR_LOOPS: StopReason = _NoTimeForLoops("the bound on seconds left no time to look for endless runs")
-
-
 def states_bound(states: int) -> StopReason:
     """The bound on states was reached."""
-    return BoundReached(f"the bound of {states} states", StoppedBy.STATES)
+    return StopReason(f"the bound of {states} states", by=StoppedBy.STATES, is_bound=True)
 
 
 def calls_bound(calls: int) -> StopReason:
     """The functions of the specification were called too often for a small system."""
-    return BoundReached(f"the bound of {calls} calls", StoppedBy.CALLS)
+    return StopReason(f"the bound of {calls} calls", by=StoppedBy.CALLS, is_bound=True)
 
 
 def depth_bound(depth: int) -> StopReason:
     """The bound on depth was reached."""
-    return BoundReached(f"the bound of depth {depth}", StoppedBy.DEPTH)
+    return StopReason(f"the bound of depth {depth}", by=StoppedBy.DEPTH, is_bound=True)
 
 
 def seconds_bound(seconds: float) -> StopReason:
     """The bound on seconds was reached."""
-    return BoundReached(f"the bound of {seconds:g} seconds", StoppedBy.SECONDS)
+    return StopReason(f"the bound of {seconds:g} seconds", by=StoppedBy.SECONDS, is_bound=True)
 
 
 def memory_bound(size: str) -> StopReason:
     """The bound on memory was reached."""
-    return BoundReached(f"the bound of {size} of memory", StoppedBy.MEMORY)
+    return StopReason(f"the bound of {size} of memory", by=StoppedBy.MEMORY, is_bound=True)
 
 
 def values_bound(error: TooManyValuesError) -> StopReason:
     """A field has taken more values than the checker can number. No option raises this limit."""
-    return StopReason(str(error), StoppedBy.VALUES)
+    return StopReason(str(error), by=StoppedBy.VALUES)
 
 
 def more_seconds_over(seconds: float) -> StopReason:
     """The time that a search continues after the first refutation is over."""
-    return _AfterRefutation(f"stopped {seconds:g} seconds after the first refutation", StoppedBy.REFUTATION)
+    return StopReason(f"stopped {seconds:g} seconds after the first refutation", by=StoppedBy.REFUTATION)
 
 
-def stopped_by(reason: str | None) -> StoppedBy | None:
+def stopped_by(reason: Notice | None) -> StoppedBy | None:
     """The kind of a reason; None if the search did not stop early."""
     if not reason:
         return None
     return reason.by if isinstance(reason, StopReason) else StoppedBy.OTHER
+
+
+def names_a_bound(reason: Notice | None) -> bool:
+    """Whether the reason can follow "stopped at"."""
+    return isinstance(reason, StopReason) and reason.is_bound

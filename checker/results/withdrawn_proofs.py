@@ -3,8 +3,10 @@
 import attrs
 
 from clusterproof.checker.results.evidence import Kind, Source
+from clusterproof.checker.results.reasons import in_one_text
 from clusterproof.checker.results.result import CheckResult
-from clusterproof.checker.results.stop_reason import quoting
+from clusterproof.checker.results.stop_reason import as_stop_reason
+from clusterproof.notices import Notice
 
 BESIDE_A_DISPUTE = "another verdict of its search was contradicted; add --reductions off"
 
@@ -15,10 +17,11 @@ def with_disputes_settled(result: CheckResult) -> CheckResult:
     return without_proofs(result, BESIDE_A_DISPUTE) if is_disputed else result
 
 
-def without_proofs(result: CheckResult, why: str) -> CheckResult:
+def without_proofs(result: CheckResult, *why: str | Notice) -> CheckResult:
     """Doubt every answer that needs all states. Counterexamples remain."""
+    cut = as_stop_reason(why[0] if len(why) == 1 else in_one_text(why))
     return attrs.evolve(
         result,
-        properties=tuple(one.with_evidence(Kind.DOUBT_ABOUT_STATES, Source.SEARCH, why) for one in result.properties),
-        explorations=tuple(attrs.evolve(one, cut=one.cut or quoting("", why)) for one in result.explorations),
+        properties=tuple(one.with_evidence(Kind.DOUBT_ABOUT_STATES, Source.SEARCH, *why) for one in result.properties),
+        explorations=tuple(attrs.evolve(one, cut=one.cut or cut) for one in result.explorations),
     )

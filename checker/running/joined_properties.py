@@ -5,7 +5,8 @@ from collections.abc import Sequence
 import attrs
 
 from clusterproof.checker.results.cell import EventCell
-from clusterproof.checker.results.reasons import joined_reasons, parts_of
+from clusterproof.checker.results.evidence import Judged
+from clusterproof.checker.results.reasons import in_one_text
 from clusterproof.checker.results.result import CheckResult, PropertyResult
 from clusterproof.checker.results.stop_reason import StopReason, seconds_bound, with_bound
 from clusterproof.checker.results.verdict import Verdict, combined
@@ -29,9 +30,9 @@ def _join(parts: Sequence[PropertyResult]) -> PropertyResult:
         decisive = [one for one in decisive if not one.found_nothing]
     lead = next((one for one in decisive if one.found_nothing or one.is_disputed), decisive[0])
     return attrs.evolve(
-        lead.explained(joined_reasons(one.reason for one in decisive)),
+        lead.explained(*(part for one in decisive for part in one.reasons)),
         doc=parts[0].doc,
-        needs=joined_reasons(one.needs for one in decisive),
+        needs=in_one_text(one.needs for one in decisive),
         limits=tuple(dict.fromkeys(limit for one in decisive for limit in one.limits)),
         traces=tuple(trace for one in parts for trace in one.traces),
         reductions=frozenset().union(*(one.reductions for one in parts)),
@@ -47,7 +48,7 @@ def with_time_limit(result: CheckResult, limit: StopReason) -> CheckResult:
     """Let the reasons name this limit instead of a bound on seconds."""
     return attrs.evolve(
         result,
-        properties=tuple(one.explained(_naming(limit, one.reason)) for one in result.properties),
+        properties=tuple(_naming(limit, one) for one in result.properties),
         cells=cells_with_time_limit(result.cells, limit),
         explorations=tuple(
             attrs.evolve(one, cut=one.cut and one.cut.with_time_limit(limit)) for one in result.explorations
@@ -57,11 +58,8 @@ def with_time_limit(result: CheckResult, limit: StopReason) -> CheckResult:
 
 def cells_with_time_limit(cells: Sequence[EventCell], limit: StopReason) -> tuple[EventCell, ...]:
     """The same for some cells."""
-    return tuple(
-        attrs.evolve(each.explained(_naming(limit, each.reason)), parts=cells_with_time_limit(each.parts, limit))
-        for each in cells
-    )
+    return tuple(attrs.evolve(_naming(limit, each), parts=cells_with_time_limit(each.parts, limit)) for each in cells)
 
 
-def _naming(limit: StopReason, reason: str) -> str:
-    return joined_reasons(with_bound(part, limit) for part in parts_of(reason))
+def _naming[T: Judged](limit: StopReason, one: T) -> T:
+    return one.explained(*(with_bound(each, limit) for each in one.reasons))

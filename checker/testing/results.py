@@ -107,6 +107,6 @@ def _with_mistakes(result: CheckResult, subject: Subject) -> CheckResult:
     judged = judged_mistakes(subject.mistakes or (), accepted_of(subject, drill_names))
     refuted = []
     for one in (each.mistake for each in judged if each.fails):
-        found = evidence.Evidence(evidence.Kind.COUNTEREXAMPLE, evidence.Source.INPUT, one.text)
+        found = evidence.Evidence.of(evidence.Kind.COUNTEREXAMPLE, evidence.Source.INPUT, one.text)
         refuted.append(PropertyResult(name=one.code, object_name=one.about, evidence=(found,)))
     return with_stored_events(attrs.evolve(result, properties=(*result.properties, *refuted)))

@@ -254,7 +254,7 @@ def test_a_proved_goal_is_no_refutation(check):
     alone = check(stepwise(first_is_empty), stop_at_first=True)
 
     assert [each.verdict for each in result.properties] == [Verdict.PROVED, Verdict.REFUTED]
-    assert "refutation" not in alone.explorations[-1].cut
+    assert "refutation" not in alone.explorations[-1].cut.text
 
 
 def test_calm_executions_refute_no_goal(check):

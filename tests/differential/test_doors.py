@@ -122,6 +122,6 @@ def test_an_accepted_finding_hides_no_gap(monkeypatch):
     Path("app.yaml").write_text(as_text(*QUESTIONS["accepted"][2], workload("api")), encoding="utf-8")
     assert function_passes("explore", "upgrade")
 
-    gap = Evidence(Kind.GAP, Source.SIMULATION, "its time was over")
+    gap = Evidence.of(Kind.GAP, Source.SIMULATION, "its time was over")
     monkeypatch.setattr("clusterproof.checker.k8s.recovery.drawing.NOTHING_FOUND", gap)
     assert not function_passes("explore", "upgrade")

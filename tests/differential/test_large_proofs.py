@@ -159,7 +159,7 @@ def test_a_refutation_ends_the_proof(options, reason, without_single_orders):
     result = check_system(turning(no_alarm, stays_on_the_dial), **options)
     refuted, left = result.properties
 
-    assert (refuted.verdict, left.verdict, left.reason) == (Verdict.REFUTED, Verdict.UNDETERMINED, reason)
+    assert (refuted.verdict, left.verdict, left.reasons) == (Verdict.REFUTED, Verdict.UNDETERMINED, (reason,))
     assert [(one.merged, one.cut) for one in result.explorations] == [(True, reason), (False, reason)]
 
 

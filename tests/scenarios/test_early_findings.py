@@ -148,7 +148,7 @@ def test_a_failed_test_ends_soon(monkeypatch):
 
     result = explore(dials(stays_low, stays_positive), seed=1, database=None)
 
-    assert result.explorations[-1].cut.endswith("stopped 0.5 seconds after the first refutation")
+    assert result.explorations[-1].cut.text.endswith("stopped 0.5 seconds after the first refutation")
 
 
 @pytest.mark.parametrize(

@@ -43,7 +43,7 @@ def test_the_time_after_a_refutation_has_no_share() -> None:
     """Its own text is no noun, and the user has set no such limit."""
     reason = share_of(more_seconds_over(3))
 
-    assert (reason.startswith("the search ended early"), reason.by) == (True, StoppedBy.REFUTATION)
+    assert (reason.text.startswith("the search ended early"), reason.by) == (True, StoppedBy.REFUTATION)
 
 
 def kills(cluster, node, pod):

@@ -16,7 +16,6 @@ from clusterproof.checker.k8s.drill.simulate.subjects import Subject
 from clusterproof.checker.k8s.overlaps.clusters import counted_workloads, size_of, usable_workers, with_workers
 from clusterproof.checker.k8s.overlaps.pairs import NODE_FAILURE, Pair, action_name, is_planned
 from clusterproof.checker.k8s.overlaps.result import TriedFix
-from clusterproof.checker.results.stop_reason import StoppedBy, stopped_by
 from clusterproof.checker.results.verdict import Verdict
 from clusterproof.checker.search.shared.memo import remember
 from clusterproof.checker.search.shared.memory import resident_bytes
@@ -73,7 +72,7 @@ def verdict_of(fix: TriedFix, subject: Subject, pair: Pair, deadline: float) -> 
         return Verdict.UNDETERMINED
     bounds = Bounds(seconds=seconds, memory_bytes=resident_bytes() + MAX_BYTES)
     result = check_system(system, bounds=bounds, stop_at_first=True)
-    if any(stopped_by(each.reason) is StoppedBy.USER for each in result.properties):
+    if result.is_interrupted:
         raise KeyboardInterrupt  # the check has caught it
     return result.verdict or Verdict.UNDETERMINED
 

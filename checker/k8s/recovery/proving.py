@@ -144,7 +144,7 @@ def _unsearched_result(subject: Subject) -> CheckResult:
     if not (why := plan.unplanned):
         return result
     unknown = PropertyResult(name=CONVERGE).with_evidence(Kind.GAP, Source.SEARCH, why)
-    nothing = Exploration(states=0, transitions=0, stuttering=0, depth=0, seconds=0.0, cut=why)
+    nothing = Exploration(cut=why)
     return with_untraced_shortages(plan, attrs.evolve(result, properties=(unknown,), explorations=(nothing,)))
 
 

@@ -158,10 +158,7 @@ class Simulation:
             new_share=0.0,
         )
         exploration = Exploration(
-            states=0,
             transitions=steps,
-            stuttering=0,
-            depth=0,
             seconds=self.seconds,
             cut=cut,
         )

@@ -17,10 +17,10 @@ from clusterproof.checker.reports.conclusion.reason import Reason
 from clusterproof.checker.request.subject import Subject
 from clusterproof.checker.results.cell import EventCell
 from clusterproof.checker.results.evidence import Kind, Source
-from clusterproof.checker.results.reasons import Hindered, parts_of
 from clusterproof.checker.results.result import CheckResult, PropertyResult
-from clusterproof.checker.results.stop_reason import StoppedBy, stopped_by
+from clusterproof.checker.results.stop_reason import StoppedBy
 from clusterproof.checker.results.verdict import Verdict
+from clusterproof.notices import Place
 
 if TYPE_CHECKING:
     from clusterproof.models.kubernetes.api.omissions import Omission
@@ -92,7 +92,7 @@ def with_one_error_for_each_flaw(judgement: JudgedResult) -> JudgedResult:
     mistaken = _with_mistakes(judgement)
 
     def marked(answer: Answer, one: PropertyResult) -> Answered:
-        follows = (answer.about in mistaken and not one.code) or (is_refuted and _follows_from_a_finding(one.reason))
+        follows = (answer.about in mistaken and not one.code) or (is_refuted and _follows_from_a_finding(one))
         if follows and answer.counts_as is Reason.UNDETERMINED and not one.broken_now:
             answer = evolve(answer, state="not checked", reason=Reason.ALLOWED)
         return Answered(answer, one)
@@ -104,5 +104,5 @@ def _with_mistakes(judgement: JudgedResult) -> set[str]:
     return {name for each in judgement.mistakes if each.fails for name in each.mistake.workloads}
 
 
-def _follows_from_a_finding(reason: str) -> bool:
-    return any(isinstance(each, Hindered) or stopped_by(each) is StoppedBy.REFUTATION for each in parts_of(reason))
+def _follows_from_a_finding(one: PropertyResult) -> bool:
+    return any(each.place is Place.HINDERED for each in one.reasons) or one.is_stopped_by(StoppedBy.REFUTATION)

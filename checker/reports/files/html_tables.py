@@ -104,7 +104,7 @@ def _meaning(answer: PropertyAnswer) -> str:
     first = next((one for one in answer.results if not one.found_nothing), answer.results[0])
     text = first.doc
     if answer.verdict is None:
-        text = why_not(first.reason) or text
+        text = why_not(first) or text
     elif answer.verdict in (Verdict.ERROR, Verdict.UNDETERMINED) and answer.word != NONE_FOUND:
         text = first.reason or text
     return with_caveats(" ".join(text.split()), dict.fromkeys(each for one in answer.results for each in one.caveats))

@@ -15,9 +15,13 @@ from clusterproof.checker.reports.terminal.progress import ProgressLine
 from clusterproof.checker.request.subject import Subject
 from clusterproof.checker.results.cell import CellKey
 from clusterproof.checker.results.event_names import stored_event
-from clusterproof.checker.results.reasons import NEVER_SEARCHED, StatesSeen, joined_reasons, parts_of
+from clusterproof.checker.results.reasons import (
+    NEVER_SEARCHED,
+    in_one_text,
+    without_counts,
+)
 from clusterproof.checker.results.result import CheckResult, PropertyKey, PropertyResult
-from clusterproof.checker.results.stop_reason import BoundReached, StoppedBy, stopped_by
+from clusterproof.checker.results.stop_reason import StoppedBy, names_a_bound, stopped_by
 from clusterproof.checker.results.trace import Trace
 from clusterproof.checker.results.trial import Effect, RefutedCell, Trial
 from clusterproof.checker.results.verdict import Verdict
@@ -193,10 +197,9 @@ def _judged(
 
 def _without_verdict(own: Sequence[PropertyResult]) -> tuple[Effect, str]:
     """The effect and its reason if some properties are undecided. A search that was cut has not tried the fixes."""
-    if cut := next((part for one in own for part in parts_of(one.reason) if stopped_by(part) in _CUTS), None):
-        return Effect.NOT_TRIED, f"the search stopped at {cut}" if isinstance(cut, BoundReached) else str(cut)
-    parts = parts_of(next((one.reason for one in own if one.reason), ""))
-    return Effect.UNDECIDED, joined_reasons(str(each) for each in parts if not isinstance(each, StatesSeen))
+    if cut := next((part for one in own for part in one.reasons if stopped_by(part) in _CUTS), None):
+        return Effect.NOT_TRIED, f"the search stopped at {cut}" if names_a_bound(cut) else str(cut)
+    return Effect.UNDECIDED, in_one_text(without_counts(next((one.reasons for one in own if one.reasons), ())))
 
 
 def _has_passed_its_runs(one: PropertyResult) -> bool:

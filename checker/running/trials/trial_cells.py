@@ -6,7 +6,6 @@ import attrs
 
 from clusterproof.checker.results.cell import SIMULATED, CellKey, EventCell
 from clusterproof.checker.results.evidence import Kind, Source
-from clusterproof.checker.results.reasons import joined_reasons
 from clusterproof.checker.results.result import CheckResult, PropertyResult
 from clusterproof.checker.results.verdict import Verdict
 
@@ -28,10 +27,10 @@ def in_own_cells(one: PropertyResult, result: CheckResult, cells: Collection[Cel
     if any(each.verdict is Verdict.REFUTED for each in own):
         return one
     open_parts = [each for each in own if each.event in events] or own
-    reason = joined_reasons(each.reason for each in open_parts)
+    reasons = (part for each in open_parts for part in each.reasons)
     is_sampled = not events and any(each.found_nothing for each in own)
     kind = Kind.PASSED_SAMPLES if is_sampled else Kind.GAP
-    return attrs.evolve(one, traces=()).answered_instead(kind, Source.SEARCH, reason)
+    return attrs.evolve(one, traces=()).answered_instead(kind, Source.SEARCH, *reasons)
 
 
 def in_passed_cells(one: PropertyResult, first: CheckResult, result: CheckResult) -> PropertyResult:

@@ -86,11 +86,11 @@ class Searches:
         """Whether the user wants no more answers."""
         return self._interrupted or (self.options.stop_at_first and self.time.refuted_at is not None)
 
-    def reason_to_stop(self) -> StopReason:
-        """Why no search may follow; empty if one may."""
+    def reason_to_stop(self) -> StopReason | None:
+        """Why no search may follow; None if one may."""
         if self.is_stopped:
             return INTERRUPTED if self._interrupted else FIRST_REFUTATION
-        return self.time.over() if self.time.left() == 0 else StopReason("")
+        return self.time.over() if self.time.left() == 0 else None
 
     def remaining(self) -> Options:
         """The options with the remaining seconds, of the time limit and after the first counterexample."""

@@ -97,7 +97,7 @@ class _Comparison:
         """Search with both engines, compare, and locate a difference."""
         search = self._survey(states)
         if isinstance(search.error, ImpureError):
-            wrong = located(search.error, search.path(search.error_state).steps)
+            wrong = located(search.error, search.path(search.error_state).steps).text
             return Verification(states=search.states, depth=search.depth, difference=wrong)
         options = self.options
         if stopped_by(search.cut) is StoppedBy.STATES:  # the last level may be incomplete
@@ -151,7 +151,7 @@ class _Comparison:
             if self._differs(suspect, rows):
                 blamed = rows.index(self._first_wrong(suspect, rows))
                 culprit = str(suspect[0]) if suspect else str(self.compiled.clock)
-                return "; " + located(ValueError(f"{culprit} differs"), search.path(blamed).steps)
+                return "; " + located(ValueError(f"{culprit} differs"), search.path(blamed).steps).text
         return ""
 
     def _first_wrong(self, suspect: Sequence[Instance], rows: Sequence[str]) -> str:

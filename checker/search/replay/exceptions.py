@@ -7,7 +7,7 @@ from contextlib import suppress
 import attrs
 
 from clusterproof.advice import advice_for
-from clusterproof.checker.results.reasons import Raised, parts_of
+from clusterproof.checker.results.reasons import Raised, Reasons
 from clusterproof.checker.results.result import PropertyResult
 from clusterproof.checker.results.trace import ERROR_KIND, Trace, Why
 from clusterproof.checker.search.replay.building import build_run
@@ -38,10 +38,10 @@ def with_error_traces(
 
     shrinks: whether to remove needless steps, as from a random run.
     """
-    reasons: dict[tuple[str, str], str] = {}
+    reasons: dict[tuple[str, str], Reasons] = {}
     made = []
     for result in results:
-        raised = next((each for each in parts_of(result.reason) if isinstance(each, Raised)), None)
+        raised = next((each for each in result.reasons if isinstance(each, Raised)), None)
         if raised is None or compiled.system.narration.summarizes:
             made.append(result)
             continue
@@ -52,8 +52,8 @@ def with_error_traces(
                 path = run.find(steps_named(compiled, raised.steps))
                 path = run.with_small_numbers(run.shrunk(path)) if shrinks else path
                 traces += (run.trace(path),)
-                reasons[key] = located(run.error_after(path), path.steps)
-        made.append(attrs.evolve(result, traces=traces).explained(reasons.setdefault(key, result.reason)))
+                reasons[key] = (located(run.error_after(path), path.steps),)
+        made.append(attrs.evolve(result, traces=traces).explained(*reasons.setdefault(key, result.reasons)))
     return tuple(made)
 
 

@@ -10,7 +10,12 @@ from clusterproof.checker.interrupts import immediate_interrupts
 from clusterproof.checker.results.audit import Audit
 from clusterproof.checker.results.evidence import Evidence, Judged, Kind, Source
 from clusterproof.checker.results.limit_kinds import LimitKind
-from clusterproof.checker.results.reasons import NEVER_GIVEN, NO_CLAIM, Raised, StatesSeen, joined_reasons, parts_of
+from clusterproof.checker.results.reasons import (
+    NEVER_GIVEN,
+    NO_CLAIM,
+    Raised,
+    states_seen,
+)
 from clusterproof.checker.results.reductions import Reduction
 from clusterproof.checker.results.result import SearchCounts
 from clusterproof.checker.results.statistics import FunctionStatistics
@@ -28,6 +33,7 @@ from clusterproof.data_classes import frozen
 from clusterproof.errors import ImpureError, UnsupportedStep, UserCodeError
 from clusterproof.fairness import Fairness
 from clusterproof.limits import Limit
+from clusterproof.notices import Notice
 from clusterproof.runtime.compiled import Compiled
 from clusterproof.runtime.instances import Instance, PropertyInstance, Step
 from clusterproof.wording import dashed
@@ -70,9 +76,11 @@ class EngineAnswer(Judged):
         return evolve(self, reductions=self.reductions.union(reductions))
 
 
-def engine_answer(instance: PropertyInstance, kind: Kind, reason: str = "", needs: str = "") -> EngineAnswer:
+def engine_answer(
+    instance: PropertyInstance, kind: Kind, *reasons: str | Notice | None, needs: str = ""
+) -> EngineAnswer:
     """The answer of a search that has no trace to show."""
-    return EngineAnswer(instance=instance, evidence=(Evidence(kind, Source.SEARCH, reason),), needs=needs)
+    return EngineAnswer(instance=instance, evidence=(Evidence.of(kind, Source.SEARCH, *reasons),), needs=needs)
 
 
 def shown_by(found: Sequence[Counterexample], source: Source) -> EngineAnswer:
@@ -108,7 +116,7 @@ class EngineRun(SearchCounts):
     """The search with which the reference engine has found the system too large, if any."""
     answered_first: frozenset[PropertyInstance] = field(default=frozenset(), repr=False)
     """The properties whose answers come from the first of all searches."""
-    error: str = ""
+    error: Notice | None = None
     """The exception of an action, and the steps before it."""
     ends: Rows | None = field(default=None, repr=False)
     """The states in which runs may end, if they were requested and all runs end."""
@@ -133,11 +141,8 @@ class EngineRun(SearchCounts):
 
     def stopped_by(self, why: StopReason) -> EngineRun:
         """The same run with another reason for stopping, which also replaces the old one in its answers."""
-
-        def replaced(reason: str) -> str:
-            return joined_reasons(why if part == self.cut else part for part in parts_of(reason))
-
-        return evolve(self, cut=why, answers=tuple(each.explained(replaced(each.reason)) for each in self.answers))
+        answers = (one.explained(*(why if each == self.cut else each for each in one.reasons)) for one in self.answers)
+        return evolve(self, cut=why, answers=tuple(answers))
 
 
 FindLoop = Callable[[Finding], liveness.FairRun[Any] | None]
@@ -167,7 +172,8 @@ def run_of(engine: str, search: SearchState, found: Iterable[EngineAnswer]) -> E
 def answers(search: SearchState, findings: Sequence[Finding], find_loop: FindLoop) -> list[EngineAnswer]:
     """Decide every property from the result of a search."""
     answers: list[EngineAnswer] = []
-    skipped, growing = "", "" if search.cut is None or search.compiled.system.opaque else growing_field(search.compiled)
+    skipped: StopReason | None = None
+    growing = None if search.cut is None or search.compiled.system.opaque else growing_field(search.compiled)
     for finding in findings:
         loops: list[Counterexample] = []
         if search.options.stop_at_first and any(a.verdict is Verdict.REFUTED for a in answers):
@@ -194,7 +200,9 @@ def answers(search: SearchState, findings: Sequence[Finding], find_loop: FindLoo
     return answers
 
 
-def _answer(search: SearchState, finding: Finding, loops: Sequence[Counterexample], growing: str) -> EngineAnswer:
+def _answer(
+    search: SearchState, finding: Finding, loops: Sequence[Counterexample], growing: Notice | None
+) -> EngineAnswer:
     """Decide one property. A search that stopped early proves nothing; a property without a claim was not checked.
 
     growing: advice on the field to limit, if the search stopped early.
@@ -213,8 +221,7 @@ def _answer(search: SearchState, finding: Finding, loops: Sequence[Counterexampl
     if search.cut is not None:
         met = finding.kind == "reachable" and finding.claims and finding.claims == finding.locations.keys()
         more = MAY_CLAIM_MORE if met else ""
-        reasons = (*unfollowed, search.cut, StatesSeen(f"{search.states:,} states seen"), growing, more)
-        return answer(Kind.GAP, joined_reasons(reasons))
+        return answer(Kind.GAP, *unfollowed, search.cut, states_seen(search.states), growing, more)
     if unfollowed:
         return answer(Kind.GAP, str(unfollowed[0]))
     if search.exhausted:
@@ -249,23 +256,19 @@ def counterexamples_of(search: SearchState, finding: Finding) -> tuple[Counterex
     )
 
 
-def error_of(search: SearchState) -> str:
-    """The exception that an action raised during a search, with the steps before it; empty if there was none."""
-    return "" if search.error is None else located(search.error, search.path(search.error_state).steps)
+def error_of(search: SearchState) -> Notice | None:
+    """The exception that an action raised during a search, with the steps before it; None if there was none."""
+    return None if search.error is None else located(search.error, search.path(search.error_state).steps)
 
 
-def located(error: Exception, steps: Sequence[StepName]) -> str:
+def located(error: Exception, steps: Sequence[StepName]) -> Notice:
     """The text of an exception, with the steps before it."""
     first, newline, rest = str(error).partition("\n")
     taken = ", ".join(f"{step} -> {label}" if label else str(step) for step, label in steps)
     text = f"{first} ({f'after {taken}' if taken else 'in the initial state'}){newline}{rest}"
     if not isinstance(error, UserCodeError):
-        return text
-    raised = Raised(text)
-    raised.who = error.who
-    raised.line = error.line
-    raised.steps = [(str(step), label) for step, label in steps]
-    return raised
+        return Notice(text)
+    return Raised(text, who=error.who, line=error.line, steps=tuple((str(step), label) for step, label in steps))
 
 
 def never_fired(compiled: Compiled, fired_instances: Iterable[Instance], property_instance: PropertyInstance) -> str:

@@ -3,21 +3,21 @@
 from collections.abc import Sequence
 from typing import Any
 
-from clusterproof.checker.results.reasons import Growth
+from clusterproof.notices import Notice, Place
 from clusterproof.runtime.compiled import Compiled
 
 MAX_NUMBERS, MAX_SIZES = 20, 8
 """A field is suspected if it has held more different integers, or collections of more different sizes."""
 
 
-def growing_field(compiled: Compiled) -> str:
-    """Advice to limit the field that grew most, as part of a reason; empty if no field is suspected."""
+def growing_field(compiled: Compiled) -> Notice | None:
+    """Advice to limit the field that grew most, as part of a reason; None if no field is suspected."""
     schema = compiled.schema
     varied = (slot for slot, known in zip(schema.slots, schema.decode, strict=True) if len(known) > MAX_SIZES)
     values = {slot.path: _growth(schema.decode[slot.number]) for slot in varied if slot.role == "value"}
     path = max(values, key=values.__getitem__, default="")
     advice = "if it never stops, limit it with require(...), or write System(constraint=...)"
-    return Growth(f"{path} grows: {advice}") if values.get(path) else ""
+    return Notice(f"{path} grows: {advice}", place=Place.GROWTH) if values.get(path) else None
 
 
 def _growth(values: Sequence[Any]) -> int:

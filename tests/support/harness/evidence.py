@@ -12,6 +12,6 @@ _USUAL_KINDS = {
 }
 
 
-def giving(verdict, reason=""):
+def giving(verdict, *reasons):
     """Return the usual evidence of a search for this verdict."""
-    return (Evidence(_USUAL_KINDS[verdict], Source.SEARCH, reason),)
+    return (Evidence.of(_USUAL_KINDS[verdict], Source.SEARCH, *reasons),)

@@ -20,6 +20,7 @@ from clusterproof.checker.k8s.recovery.variants import within_the_allowance
 from clusterproof.checker.results.cell import CellKey, EventCell, joined_cell
 from clusterproof.checker.results.evidence import Evidence, Kind, Source
 from clusterproof.checker.results.limit_kinds import LimitKind
+from clusterproof.checker.results.reasons import Reasons
 from clusterproof.checker.results.result import CheckResult, PropertyResult
 from clusterproof.checker.results.scenarios import PlayedScenarios
 from clusterproof.checker.results.stop_reason import INTERRUPTED, share_of
@@ -62,7 +63,7 @@ class RunsBesideProofs:
             result = self._with_failure(result, each)
         reason = INTERRUPTED if was_interrupted() else share_of(self.limit.over())
         unplayed = self._wanted(passing, simulated)
-        result = _with_parts(result, *_without_proofs(result, dict.fromkeys(unplayed, reason)))
+        result = _with_parts(result, *_without_proofs(result, dict.fromkeys(unplayed, (reason,))))
         excuses = {each.key: each.excuse_kind for each in self._waiting}
         cells = tuple(attrs.evolve(e, excuse_kind=e.excuse_kind or excuses.get(e.key)) for e in result.cells)
         return attrs.evolve(result, cells=cells, scenarios=self._played)
@@ -119,7 +120,7 @@ class RunsBesideProofs:
         return _with_parts(result, *_without_proofs(result, _stuck_behind_a_drain(run, cells)))
 
 
-def _stuck_behind_a_drain(run: RunVerdicts, cells: Mapping[CellKey, EventCell]) -> dict[CellKey, str]:
+def _stuck_behind_a_drain(run: RunVerdicts, cells: Mapping[CellKey, EventCell]) -> dict[CellKey, Reasons]:
     """The cells of the workloads that do not recover because another one holds a drain, each with that reason.
 
     A limit about that drain is enough, unless the holder is stuck itself, as a client that waits for its server is.
@@ -127,7 +128,7 @@ def _stuck_behind_a_drain(run: RunVerdicts, cells: Mapping[CellKey, EventCell]) 
     own = [each for each in run.parts if each.keys == ((CONVERGE, each.workload),)]
     enough = () if any(each.verdict is Verdict.REFUTED for each in own) else _OF_DRAINS
     stuck = (each for each in own if each.verdict is Verdict.UNDETERMINED and each.key in cells)
-    return {each.key: each.reason for each in stuck if all(one.kind not in enough for one in cells[each.key].limits)}
+    return {each.key: each.reasons for each in stuck if all(one.kind not in enough for one in cells[each.key].limits)}
 
 
 def _passes(cell: EventCell) -> bool:
@@ -142,7 +143,7 @@ def _clients_of_broken(run: RunVerdicts) -> set[str]:
 
 
 def _without_proofs(
-    result: CheckResult, reasons: Mapping[CellKey, str]
+    result: CheckResult, reasons: Mapping[CellKey, Reasons]
 ) -> tuple[list[PropertyResult], list[EventCell]]:
     """The verdicts and the parts that leave some passing cells UNDETERMINED."""
     results, parts = list[PropertyResult](), list[EventCell]()

@@ -17,12 +17,12 @@ from clusterproof.checker.request.request import Request
 from clusterproof.checker.request.subject import Subject
 from clusterproof.checker.results.evidence import Kind, Source
 from clusterproof.checker.results.limit_kinds import LimitKind
-from clusterproof.checker.results.reasons import ONLY_SIMULATED, joined_reasons, parts_of
-from clusterproof.checker.results.result import CheckResult, PropertyKey, PropertyResult
+from clusterproof.checker.results.reasons import ONLY_SIMULATED
+from clusterproof.checker.results.result import CheckResult, PropertyKey, PropertyResult, apply_limits
 from clusterproof.checker.results.stop_reason import StoppedBy, StopReason, stopped_by
 from clusterproof.checker.results.verdict import Verdict
 from clusterproof.groups import grouped
-from clusterproof.limits import Effect, Limit
+from clusterproof.limits import Limit
 from clusterproof.models.kubernetes.manifests.limits import MAX_REPLICAS, replicas_option
 from clusterproof.models.kubernetes.setup.workloads import full_name, replicas_of, workloads_of
 from clusterproof.runtime.compiled import Compiled
@@ -130,7 +130,7 @@ def exceeding_the_model(plan: EventPlan, group: WorkloadGroup) -> StopReason:
 
 def is_too_large(one: PropertyResult) -> bool:
     """Whether the bound on states has left a property undecided."""
-    return one.verdict is Verdict.UNDETERMINED and StoppedBy.STATES in map(stopped_by, parts_of(one.reason))
+    return one.verdict is Verdict.UNDETERMINED and one.is_stopped_by(StoppedBy.STATES)
 
 
 def as_simulated(
@@ -162,8 +162,5 @@ def limits_in(system: System[Any], instances: Iterable[PropertyInstance]) -> Cal
 
 def only_simulated(one: PropertyResult, limits: Sequence[Limit], reason: str) -> PropertyResult:
     """What would void a proof also voids a simulation. Otherwise a workload would pass by being large."""
-    one = attrs.evolve(one, limits=tuple(dict.fromkeys(limits)))
-    one = one.answered_instead(Kind.PASSED_SIMULATIONS, Source.SIMULATION, reason)
-    if voiding := [str(each) for each in one.limits if each.kind.effect is Effect.VOIDS]:
-        return one.with_evidence(Kind.GAP, Source.MODEL, joined_reasons(voiding))
-    return one
+    simulated = attrs.evolve(one, limits=()).answered_instead(Kind.PASSED_SIMULATIONS, Source.SIMULATION, reason)
+    return apply_limits(simulated, limits)

@@ -15,6 +15,7 @@ from clusterproof.checker.results.verdict import Verdict
 from clusterproof.checker.running.joined_properties import joined
 from clusterproof.checker.running.unexplored import unexplored
 from clusterproof.limits import Limit
+from clusterproof.notices import Notice
 
 UNFINISHED = StopReason("The simulation of this event did not finish.")
 
@@ -22,7 +23,7 @@ UNFINISHED = StopReason("The simulation of this event did not finish.")
 def simulated_result(plan: EventPlan, simulation: Simulation, event: str) -> CheckResult:
     """What holds for the properties that no run has broken, after all runs were begun."""
     subject, doubt = simulation.subject, _doubt(plan, simulation)
-    result = unexplored(subject, simulation.compiled, Evidence(Kind.GAP, Source.SIMULATION, doubt or NEVER_SEARCHED))
+    result = unexplored(subject, simulation.compiled, Evidence.of(Kind.GAP, Source.SIMULATION, doubt or NEVER_SEARCHED))
     of_system = limits_in(subject.system, simulation.open_instances)
     of_event = Limit(LimitKind.NO_SEARCH, detail=event), *limits_of_zones(subject.system.initial_states[0].scope)
 
@@ -31,12 +32,12 @@ def simulated_result(plan: EventPlan, simulation: Simulation, event: str) -> Che
             return one
         return only_simulated(one, [*of_event, *of_system(one)], NEVER_SEARCHED)
 
-    cut = StopReason(doubt or NEVER_SEARCHED)
-    runs = Exploration(states=0, transitions=simulation.steps, stuttering=0, depth=0, seconds=0.0, cut=cut)
+    cut = StopReason(str(doubt or NEVER_SEARCHED))
+    runs = Exploration(transitions=simulation.steps, cut=cut)
     return joined(attrs.evolve(result, properties=tuple(map(answered, result.properties)), explorations=(runs,)))
 
 
-def _doubt(plan: EventPlan, simulation: Simulation) -> str:
+def _doubt(plan: EventPlan, simulation: Simulation) -> str | Notice | None:
     """Why the runs are no answer; empty if they are."""
     if not simulation.subject.system.is_timed:
         return "This event is only simulated, which needs a clock. Leave --timing untimed out."

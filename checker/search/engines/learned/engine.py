@@ -18,7 +18,14 @@ from attrs import field
 from clusterproof.checker import work_clock
 from clusterproof.checker.results.evidence import Kind
 from clusterproof.checker.results.statistics import joined_statistics
-from clusterproof.checker.results.stop_reason import FIRST_REFUTATION, INTERRUPTED, NO_TIME, StoppedBy, stopped_by
+from clusterproof.checker.results.stop_reason import (
+    FIRST_REFUTATION,
+    INTERRUPTED,
+    NO_TIME,
+    StoppedBy,
+    StopReason,
+    stopped_by,
+)
 from clusterproof.checker.results.verdict import Verdict
 from clusterproof.checker.search.engines.learned.exploration import Explored, explore
 from clusterproof.checker.search.engines.learned.family_findings import answer_renamed
@@ -218,10 +225,10 @@ class _Rounds:
         if run.resumed:  # the limit may be a share of a larger one, which does not count the reading of earlier results
             self.time.started = work_clock.now()
 
-    def _reason_to_stop(self) -> str:
-        """Why nothing more is searched; empty if the search continues."""
+    def _reason_to_stop(self) -> StopReason | None:
+        """Why nothing more is searched; None if the search continues."""
         if not self.runs:
-            return ""
+            return None
         if stopped_by(self.runs[-1].cut) is StoppedBy.USER:
             return INTERRUPTED
         if (cut := self.runs[-1].cut) and cut.by is StoppedBy.VALUES:  # the next search would have the same values
@@ -230,7 +237,7 @@ class _Rounds:
             return FIRST_REFUTATION
         left = self._remaining().bounds.seconds
         if left is None or left > 0:
-            return ""
+            return None
         return next((run.cut for run in reversed(self.runs) if run.cut is not None), NO_TIME)
 
     def _remaining(self) -> Options:

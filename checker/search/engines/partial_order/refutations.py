@@ -5,7 +5,6 @@ from collections.abc import Sequence
 import attrs
 from attrs import field
 
-from clusterproof.checker.results.reasons import parts_of
 from clusterproof.checker.results.stop_reason import ALL_DECIDED, INTERRUPTED
 from clusterproof.checker.results.verdict import Verdict
 from clusterproof.checker.search.engines.learned.search.expected import expected_states
@@ -58,8 +57,8 @@ class Refutations:
         if not self._is_large and not _seems_large(search):
             return
         self.refute_now()
-        if searches.is_stopped:
-            raise Cut(searches.reason_to_stop(), by_chance=searches.reason_to_stop() is INTERRUPTED)
+        if searches.is_stopped and (why := searches.reason_to_stop()):
+            raise Cut(why, by_chance=why is INTERRUPTED)
         if {finding.instance for finding in findings}.isdisjoint(searches.still_open()):
             raise Cut(ALL_DECIDED)
         search.watchdog.refuted_at = searches.time.refuted_at or search.watchdog.refuted_at
@@ -79,7 +78,7 @@ class Refutations:
             self._suspected[instance] = ()
             known = searches.answers.get(instance)
             is_proved = known is not None and known.verdict in (Verdict.PROVED, None)
-            is_refuted_by_runs = known is not None and ALL_DECIDED in parts_of(known.reason)
+            is_refuted_by_runs = known is not None and ALL_DECIDED in known.reasons
             is_open = instance.is_incidental or instance in searches.still_open()
             if suspected and not is_refuted_by_runs and (is_proved or is_open):
                 answer = replayed_refutation(suspected, self.compiled, searches.options.until)

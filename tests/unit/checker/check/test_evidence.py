@@ -37,7 +37,7 @@ KINDS = st.lists(st.sampled_from(Kind))
 
 def evidence(kinds):
     """Return a piece of each kind, whose reason is the name of the kind."""
-    return [Evidence(each, Source.SEARCH, each.name) for each in kinds]
+    return [Evidence.of(each, Source.SEARCH, each.name) for each in kinds]
 
 
 @pytest.mark.parametrize(("kind", "overruled", "verdict"), ROWS)
@@ -45,7 +45,7 @@ def test_each_row(kind, overruled, verdict):
     """Each row of the table gives its verdict and its reason, whatever lower rows have evidence."""
     decision = decide(evidence([*overruled, kind]))
 
-    assert (decision.verdict, decision.by.reason) == (verdict, kind.name)
+    assert (decision.verdict, decision.by.reasons[0].text) == (verdict, kind.name)
 
 
 def test_every_kind_has_a_row():

@@ -16,7 +16,7 @@ from clusterproof.checker.reports.terminal.first_screen import first_screen
 from clusterproof.checker.reports.terminal.layout import Terminal
 from clusterproof.checker.request.request import Request
 from clusterproof.checker.request.subject import Subject
-from clusterproof.checker.results.reasons import Growth, StatesSeen, joined_reasons
+from clusterproof.checker.results.reasons import in_one_text, states_seen
 from clusterproof.checker.results.result import CheckResult, Exploration, PropertyResult
 from clusterproof.checker.results.stop_reason import more_seconds_over, seconds_bound, states_bound
 from clusterproof.checker.results.trace import Trace, TraceStep, Why, Witness
@@ -176,8 +176,8 @@ def test_an_answer_fits_one_screen(count: int, is_cluster: bool) -> None:
 
 def test_what_has_no_answer_says_what_to_do() -> None:
     """An UNDETERMINED property is shown with its reason and a command that continues."""
-    reasons = [joined_reasons([seconds_bound(5), StatesSeen(f"{count} states seen")]) for count in (10, 99)]
-    open_ones = [PropertyResult(name="calm", evidence=giving(Verdict.UNDETERMINED, reason)) for reason in reasons]
+    reasons = [(seconds_bound(5), states_seen(count)) for count in (10, 99)]
+    open_ones = [PropertyResult(name="calm", evidence=giving(Verdict.UNDETERMINED, *each)) for each in reasons]
     lines = screen(*open_ones, cut=seconds_bound(5))
 
     assert lines[:2] == ["UNDETERMINED  calm", "  reason    the search stopped at the bound of 5 seconds"]
@@ -219,33 +219,36 @@ def test_what_a_refutation_left_open_says_what_to_do() -> None:
     assert "search for the other answers for ten minutes: clusterproof check --bound seconds=600" in "\n".join(lines)
 
 
+GROWTH = Notice("n grows", place=Place.GROWTH)
+
+
 def test_more_time_is_no_advice_where_a_field_grows() -> None:
     """A search that a counter keeps from ending is not to be repeated with more time."""
-    reason = joined_reasons([seconds_bound(5), Growth("n grows")])
-    lines = screen(PropertyResult(name="calm", evidence=giving(Verdict.UNDETERMINED, reason)), cut=seconds_bound(5))
+    evidence = giving(Verdict.UNDETERMINED, seconds_bound(5), GROWTH)
+    lines = screen(PropertyResult(name="calm", evidence=evidence), cut=seconds_bound(5))
 
     assert any("n grows" in line for line in lines)
     assert not any("search for up to an hour" in line for line in lines)
 
 
 @pytest.mark.parametrize(
-    ("reason", "is_advised"),
+    ("reasons", "is_advised"),
     [
-        (states_bound(50), True),
-        (seconds_bound(5), True),
-        (more_seconds_over(60), True),
-        ("the cluster never stops changing", False),
-        (joined_reasons([seconds_bound(5), Growth("n grows")]), False),
+        ([states_bound(50)], True),
+        ([seconds_bound(5)], True),
+        ([more_seconds_over(60)], True),
+        ([Notice("the cluster never stops changing")], False),
+        ([seconds_bound(5), GROWTH], False),
     ],
 )
-def test_a_cluster_gets_a_higher_bound_only_if_that_helps(reason: str, is_advised: bool) -> None:
+def test_a_cluster_gets_a_higher_bound_only_if_that_helps(reasons, is_advised: bool) -> None:
     """A missing verdict has its reason, and names --bound if a longer search can give the answer."""
-    open_one = PropertyResult(name="calm", evidence=giving(Verdict.UNDETERMINED, reason))
+    open_one = PropertyResult(name="calm", evidence=giving(Verdict.UNDETERMINED, *reasons))
 
-    (found,) = check_diagnostics(report(open_one, cut=reason, is_cluster=True))
+    (found,) = check_diagnostics(report(open_one, cut=reasons[0], is_cluster=True))
 
     details = dict(found.details)
-    assert (found.code, reason in details["because"]) == ("no-answer", True)
+    assert (found.code, in_one_text(reasons) in details["because"]) == ("no-answer", True)
     assert ("--bound" in details.get("fix", "")) == is_advised
 
 

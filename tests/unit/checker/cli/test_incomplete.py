@@ -107,7 +107,7 @@ def test_no_picture_without_an_initial_state(command: Any) -> None:
 
 def test_ctrl_c_among_the_initial_states_is_no_time_limit() -> None:
     """If Ctrl-C ends the search for initial states, nothing is searched, and the report names the reason."""
-    subject = attrs.evolve(resolve(Request(target="philosophers"), Preparation()), incomplete="interrupted")
+    subject = attrs.evolve(resolve(Request(target="philosophers"), Preparation()), incomplete=INTERRUPTED)
     stopped = with_time_left(subject, Bounds(seconds=600), Preparation(cut=INTERRUPTED))
 
     result = check_one(stopped, Options(), lambda _: None)

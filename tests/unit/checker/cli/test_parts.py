@@ -5,9 +5,8 @@ import pickle
 import pytest
 from support.harness.evidence import giving
 
-from clusterproof.checker.results.reasons import joined_reasons
 from clusterproof.checker.results.result import CheckResult, Exploration, PropertyResult
-from clusterproof.checker.results.stop_reason import quoting, seconds_bound
+from clusterproof.checker.results.stop_reason import StopReason, seconds_bound
 from clusterproof.checker.results.verdict import Verdict
 from clusterproof.checker.running.joined_properties import joined, with_whole_bound
 
@@ -50,11 +49,9 @@ def test_objects_stay_apart() -> None:
 
 def test_a_bound_is_named_as_it_was_given() -> None:
     """A bound is reported with its original seconds, even if earlier phases have used some of them."""
-    made = PropertyResult(
-        name="p", evidence=giving(UNDETERMINED, joined_reasons([seconds_bound(9.5), "7 states seen"]))
-    )
-    cut = pickle.loads(pickle.dumps(quoting("a sample, ", seconds_bound(9.5))))
+    made = PropertyResult(name="p", evidence=giving(UNDETERMINED, seconds_bound(9.5), "7 states seen"))
+    cut = pickle.loads(pickle.dumps(StopReason(f"a sample, {seconds_bound(9.5)}", quoted=seconds_bound(9.5))))
     found = with_whole_bound(result(made, cut=cut), 10.0)
 
     assert found.properties[0].reason == "the bound of 10 seconds; 7 states seen"
-    assert found.explorations[0].cut == "a sample, the bound of 10 seconds"
+    assert found.explorations[0].cut.text == "a sample, the bound of 10 seconds"

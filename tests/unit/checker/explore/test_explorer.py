@@ -113,7 +113,7 @@ def test_an_exploration_keeps_its_bound_on_memory():
     """An exploration stops when the process uses more memory than allowed, and says so."""
     result = explore_system(noisy_lock(), seed=1, bounds=Bounds(memory_bytes=1 << 20))
 
-    assert [one.cut for one in result.explorations] == ["a sample, the bound of 1 MiB of memory"]
+    assert [one.cut.text for one in result.explorations] == ["a sample, the bound of 1 MiB of memory"]
 
 
 def test_depth_bounds_the_steps_of_a_walk():
@@ -129,7 +129,7 @@ def test_it_ends_by_itself_when_all_is_decided():
     result = explore_system(shop(nothing_is_lost, something_is_lost), seed=1, bounds=Bounds(seconds=20))
 
     assert verdicts(result) == {"nothing-is-lost": Verdict.REFUTED, "something-is-lost": Verdict.REFUTED}
-    assert result.explorations[0].cut == "a sample, every property is decided"
+    assert result.explorations[0].cut.text == "a sample, every property is decided"
     assert result.seconds < 10
 
 

@@ -71,7 +71,7 @@ class Made:
         one = PropertyResult(name=self.name, kind="always", doc=str(os.getpid()), evidence=giving(verdict, cut or ""))
         seen = Exploration(states=1, transitions=0, stuttering=0, depth=0, seconds=0.0, cut=cut)
         result = CheckResult(engine="made", timing="timed", properties=(one,), explorations=(seen,))
-        return GroupResult(result=result, initial_states=1, incomplete="", independence_property="")
+        return GroupResult(result=result, initial_states=1)
 
 
 @define

@@ -96,7 +96,7 @@ def test_a_bound_on_states_is_kept(bound):
 
     assert search.states == bound
     assert search.graph.expanded < search.graph.states
-    assert search.cut == f"the bound of {bound} states"
+    assert search.cut.text == f"the bound of {bound} states"
 
 
 def test_a_bound_on_depth_is_kept():

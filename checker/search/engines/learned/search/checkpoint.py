@@ -177,4 +177,4 @@ def _hash_of(search: SearchData, check: str) -> str:
 
 
 def _stop_reason(text: str, by: str) -> StopReason:
-    return StopReason(text, StoppedBy[by])
+    return StopReason(text, by=StoppedBy[by])

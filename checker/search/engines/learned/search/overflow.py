@@ -112,5 +112,5 @@ def using_files(why: str = "") -> Iterator[None]:
     try:
         yield
     except OSError as error:
-        reason = StopReason(f"{why}no space for temporary files: {error.strerror or error}", StoppedBy.MEMORY)
+        reason = StopReason(f"{why}no space for temporary files: {error.strerror or error}", by=StoppedBy.MEMORY)
         raise Cut(reason, by_chance=True) from None
