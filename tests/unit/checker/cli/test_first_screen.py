@@ -16,6 +16,7 @@ from clusterproof.checker.reports.terminal.first_screen import first_screen
 from clusterproof.checker.reports.terminal.layout import Terminal
 from clusterproof.checker.request.request import Request
 from clusterproof.checker.request.subject import Subject
+from clusterproof.checker.results.evidence import Kind, Source
 from clusterproof.checker.results.reasons import in_one_text, states_seen
 from clusterproof.checker.results.result import CheckResult, Exploration, PropertyResult
 from clusterproof.checker.results.stop_reason import more_seconds_over, seconds_bound, states_bound
@@ -84,6 +85,13 @@ def screen(*properties: PropertyResult, **more: Any) -> list[str]:
     if outcome.subject.is_cluster:
         return cluster_screen(outcome, check_diagnostics(outcome), "").splitlines()
     return first_screen(outcome).splitlines()
+
+
+def test_nothing_checked_says_why() -> None:
+    """The reason is a text, and not the records of which it consists."""
+    silent = PropertyResult(name="calm").with_evidence(Kind.NO_CLAIM, Source.SEARCH, "made no claim")
+
+    assert screen(silent)[0] == "not checked   calm: made no claim"
 
 
 def test_findings_come_first() -> None:
