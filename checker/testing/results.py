@@ -42,8 +42,8 @@ def check_system(system: System[Any], **options: Any) -> CheckResult:
 
         properties, bounds = options.pop("properties", None), options.pop("bounds", None)
         options.pop("on_refuted", None)
-        result, outcome = check_source(source, properties, Options(bounds=bounds or Bounds(), **options))
-        return _with_mistakes(result, outcome.subject)
+        outcome = check_source(source, properties, Options(bounds=bounds or Bounds(), **options))
+        return _with_mistakes(outcome.result, outcome.subject)
     asked = whole.request.budgets if whole else None
     options["is_whole"] = False  # it is judged below, with the budgets of the request
     result = complete.check_system(system, **options)
@@ -90,8 +90,8 @@ def explore_system(system: System[Any], **options: Any) -> CheckResult:
     if (source := _source_with_events(system, options)) is None:
         return _with_mistakes_of(system, explore.explore_system(system, **options))
     properties = options.pop("properties", None)
-    result, outcome = explore_source(source, properties, ExploreOptions(**options))
-    return _with_mistakes(result, outcome.subject)
+    outcome = explore_source(source, properties, ExploreOptions(**options))
+    return _with_mistakes(outcome.result, outcome.subject)
 
 
 def _with_mistakes_of(system: System[Any], result: CheckResult) -> CheckResult:

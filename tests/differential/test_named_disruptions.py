@@ -58,7 +58,7 @@ def clusters():
 
 def planned(arguments):
     """Return the result of the check that commands and tests run."""
-    return check_source(source_of(system_from(**arguments)), None, Options())[0]
+    return check_source(source_of(system_from(**arguments)), None, Options()).result
 
 
 def unreduced(arguments):

@@ -82,7 +82,7 @@ def web(*components: Any, events: Any = OUTAGE, **options: Any) -> Any:
 
 def explored(system: Any, examples: int = 10, bounds: Bounds = NO_HURRY) -> Any:
     """Return the result of `explore`, even if it fails."""
-    return explore_source(source_of(system), None, ExploreOptions(bounds=bounds, examples=examples, seed=1))[0]
+    return explore_source(source_of(system), None, ExploreOptions(bounds=bounds, examples=examples, seed=1)).result
 
 
 def refuted_cells(result: Any) -> set[tuple[str, str]]:
@@ -403,7 +403,7 @@ def test_no_autoscaler_helps_a_pod_that_fits(tmp_path):
 
 def checked(system: Any) -> Any:
     """Return the result of `check`, even if it fails."""
-    return check_source(source_of(system), None, Options())[0]
+    return check_source(source_of(system), None, Options()).result
 
 
 def test_a_changed_kubelet_meets_a_crash_during_the_outage():
