@@ -105,15 +105,19 @@ def sequence_diagram(trace: Trace) -> str:
         diagram.lane(lane)
     diagram.note_over_all([title(trace), *trace.initial])
     repeated, folded = loop_steps(trace), folded_steps(trace)
-    for number in range(1, len(trace.steps) + 1):
+    for number, step in enumerate(trace.steps, start=1):
         if number in repeated[:1]:
             diagram.begin("loop forever")
         if number in folded:
             continue
+        if step.fault:
+            diagram.begin(_RED_BACKGROUND)
         if trace.messages:
             _add_with_messages(diagram, trace, number)
         else:
             _add_step(diagram, trace, number)
+        if step.fault:
+            diagram.close()
     if repeated:
         diagram.close()
     _add_arrows(diagram, trace, None)
@@ -133,16 +137,12 @@ def _lanes(trace: Trace) -> list[str]:
 
 def _add_with_messages(diagram: SequenceDiagram, trace: Trace, number: int) -> None:
     step = evolve(trace.steps[number - 1], choices=shown_choices(trace, number))
-    if step.fault:
-        diagram.begin(_RED_BACKGROUND)
     _add_arrows(diagram, trace, number)
     lines = _step_lines(trace, number, step_text(step))
     if step.process:
         diagram.note(step.process, lines)
     else:
         diagram.note_over_all(lines)
-    if step.fault:
-        diagram.close()
 
 
 def _step_lines(trace: Trace, number: int, text: str) -> list[str]:
@@ -174,14 +174,10 @@ def _add_arrows(diagram: SequenceDiagram, trace: Trace, ended: int | None) -> No
 def _add_step(diagram: SequenceDiagram, trace: Trace, number: int) -> None:
     step = trace.steps[number - 1]
     lines = _step_lines(trace, number, _action(step))
-    if step.fault:
-        diagram.begin(_RED_BACKGROUND)
     if any(map(is_api_object, step.changes)) and not step.fault:
         diagram.message(step.lane, API_SERVER, lines)
     else:
         diagram.note(step.lane, lines)
-    if step.fault:
-        diagram.close()
 
 
 def _action(step: TraceStep) -> str:

@@ -36,14 +36,10 @@ def resource_name(resource: str) -> str:
     return {"cpu": "CPU", PODS: "places"}.get(resource, resource)
 
 
-def pool_text(shortage: Shortage) -> str:
-    """The nodes that are too small, as the subject of a sentence."""
-    return f"the pool {shortage.pool}" if shortage.pool else "the cluster"
-
-
 def shortage_title(shortage: Shortage) -> str:
     """Such as `Without gpu-1, the pool gpu lacks CPU for 2 pods`."""
-    lack = f"{pool_text(shortage)} lacks {series(map(resource_name, shortage.resources), 'or')}"
+    too_small = f"the pool {shortage.pool}" if shortage.pool else "the cluster"
+    lack = f"{too_small} lacks {series(map(resource_name, shortage.resources), 'or')}"
     text = f"{lack} for {counted(len(shortage.waiting), 'pod')}"
     if away := [each.name for each in shortage.nodes if each.closed and each.name in shortage.struck]:
         return f"Without {listed(away, MAX_NAMES)}, {text}"

@@ -2,6 +2,7 @@
 
 from collections.abc import Iterable, Iterator, Sequence
 
+from clusterproof.checker.render.html.document import Facts
 from clusterproof.checker.render.short_names import ShortNames
 from clusterproof.checker.reports.conclusion.headline import first_line, last_line, reason_words, tally
 from clusterproof.checker.reports.conclusion.reason import Reason
@@ -21,8 +22,6 @@ from clusterproof.data_classes import frozen
 from clusterproof.groups import grouped
 from clusterproof.wording import capitalized, counted, some_of
 
-Passages = tuple[tuple[str, tuple[str, ...]], ...]
-"""Headings, each with its sentences."""
 _PASSED = {Verdict.PROVED.value: "PROVED", LIMITED: "PROVED, but with caveats", NONE_FOUND: "No counterexample"}
 
 
@@ -35,7 +34,7 @@ class ConclusionText:
     """One for each source, if there are several."""
     sentences: tuple[str, ...]
     """They complete the headline."""
-    passages: Passages
+    passages: Facts
     """The caveats, the assumptions, and what was not checked."""
     exit_line: str
 
@@ -64,7 +63,7 @@ def _headline(outcome: ReportData) -> str:
     return f"{'Interrupted. ' * outcome.is_interrupted}{outcome.conclusion.word}: {words}."
 
 
-def as_passages(rows: Iterable[tuple[str, Iterable[str]]], names: ShortNames) -> Passages:
+def as_passages(rows: Iterable[tuple[str, Iterable[str]]], names: ShortNames) -> Facts:
     """Each heading once, with its sentences. A row without a heading continues the one before it."""
     lines, heading = [], ""
     for own, texts in rows:
