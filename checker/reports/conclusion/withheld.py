@@ -62,9 +62,9 @@ def without_proofs_of(workloads: Collection[str], result: CheckResult) -> CheckR
         unproved(one, HAS_AN_ERROR) if workloads and (one.key in keys or not result.cells) else one
         for one in result.properties
     )
+    passed = {each.key for each in cells if each.passes or each.may_wait}
     shown = (
-        EventCell(workload=e.workload, event=e.event, has_error=True) if e.workload in workloads and e.passes else e
-        for e in result.cells
+        EventCell(workload=e.workload, event=e.event, has_error=True) if e.key in passed else e for e in result.cells
     )
     return evolve(result, properties=tuple(properties), cells=tuple(shown))
 

@@ -4,7 +4,7 @@ from collections.abc import Collection
 
 import attrs
 
-from clusterproof.checker.results.cell import SIMULATED, CellKey, EventCell
+from clusterproof.checker.results.cell import CellKey, EventCell
 from clusterproof.checker.results.evidence import Kind, Source
 from clusterproof.checker.results.result import CheckResult, PropertyResult
 from clusterproof.checker.results.verdict import Verdict
@@ -21,7 +21,7 @@ def in_own_cells(one: PropertyResult, result: CheckResult, cells: Collection[Cel
     if all(each.verdict is Verdict.PROVED for each in own):
         return attrs.evolve(one, evidence=own[0].evidence, traces=())
     # A drain that another workload blocks hides these cells, and has the further fix that they need.
-    events = {each.event for each in own if not _passes(each)}
+    events = {each.event for each in own if not each.passes}
     if traces := tuple(trace for trace in one.traces if any(event in events for _, event in trace.cells)):
         return attrs.evolve(one, traces=traces)
     if any(each.verdict is Verdict.REFUTED for each in own):
@@ -36,13 +36,13 @@ def in_own_cells(one: PropertyResult, result: CheckResult, cells: Collection[Cel
 def in_passed_cells(one: PropertyResult, first: CheckResult, result: CheckResult) -> PropertyResult:
     """The verdict on a property in the cells that it passed in the first check. It has none if nothing is lost."""
     before = _parts(first, one.name)
-    passed = {each.key for each in first.cells if _passes(before.get(each.key, each))}
+    passed = {each.key for each in first.cells if before.get(each.key, each).passes}
     now = [each for key, each in _parts(result, one.name).items() if key in passed and one.key in each.keys]
     if any(each.verdict is Verdict.REFUTED for each in now):
         return attrs.evolve(one, traces=tuple(each for each in one.traces if not passed.isdisjoint(each.cells)))
     if one.is_simulated:
         return one
-    kind = Kind.OUT_OF_SCOPE if all(map(_passes, now)) else Kind.GAP
+    kind = Kind.OUT_OF_SCOPE if all(each.passes for each in now) else Kind.GAP
     return attrs.evolve(one, traces=()).answered_instead(kind, Source.SEARCH)
 
 
@@ -55,7 +55,3 @@ def _parts(result: CheckResult, property_name: str) -> dict[CellKey, EventCell]:
     }
     parts = (part for each in result.cells for part in each.parts)
     return simulated | {each.key: each for each in parts if each.property_name == property_name}
-
-
-def _passes(cell: EventCell) -> bool:
-    return cell.verdict is Verdict.PROVED or cell.found_nothing or cell.word == SIMULATED

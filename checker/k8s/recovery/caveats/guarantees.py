@@ -75,7 +75,7 @@ class _ServerSearch:
         system = one_way_needs.with_delays(system, self.delays | self.server.room_delay(self.question))
         result = joined(check_one(attrs.evolve(subject, system=system), check, progress))
         found = _ServerResult.of(subject, with_audit(result, system, system.bounds, len(self.plan.groups)))
-        if {one.verdict for one in found.result.properties} - {None} != {Verdict.PROVED}:
+        if found.result.verdict is not Verdict.PROVED:
             return attrs.evolve(found, is_interrupted=found.is_stopped_by(StoppedBy.USER))
         # Other limits are about the whole cluster, and so stand on the cells of the clients anyway.
         states, own = system.initial_states, owners_in(self.server.constants)

@@ -16,7 +16,7 @@ from clusterproof.checker.k8s.recovery.plan import EventPlan, WorkloadGroup
 from clusterproof.checker.k8s.recovery.questions import Question, with_questions
 from clusterproof.checker.k8s.recovery.room.shared_drains import SharedDrains, lacks_room
 from clusterproof.checker.k8s.recovery.searches.event_search import EventResult, EventSearch
-from clusterproof.checker.results.cell import SIMULATED, EventCell, joined_cell
+from clusterproof.checker.results.cell import EventCell, joined_cell
 from clusterproof.checker.results.limit_kinds import LimitKind
 from clusterproof.checker.results.stop_reason import INTERRUPTED, StoppedBy, StopReason
 from clusterproof.checker.results.verdict import Verdict
@@ -229,4 +229,4 @@ def _is_whole_cluster(search: EventSearch) -> bool:
 def _passed_rows(result: EventResult) -> list[str]:
     """The rows that are proved, or only simulated. The result of a search itself has none of the latter."""
     cells = (joined_cell(key, own) for key, own in grouped((each.key, each) for each in result.cells).items())
-    return [each.workload for each in cells if each.verdict is Verdict.PROVED or each.word == SIMULATED]
+    return [each.workload for each in cells if each.passes]

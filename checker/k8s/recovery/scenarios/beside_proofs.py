@@ -56,7 +56,7 @@ class RunsBesideProofs:
 
     def after_the_searches(self, result: CheckResult) -> CheckResult:
         """Play the cells that would pass without their scenarios, and add all that the scenarios have shown."""
-        passing = {each.key for each in result.cells if _passes(each)}
+        passing = {each.key for each in result.cells if each.passes}
         simulated = {each.key for each in result.cells if each.key in passing and each.is_simulated}
         self._play(passing, simulated, 1.0)
         for each in self._failed:
@@ -131,10 +131,6 @@ def _stuck_behind_a_drain(run: RunVerdicts, cells: Mapping[CellKey, EventCell]) 
     return {each.key: each.reasons for each in stuck if all(one.kind not in enough for one in cells[each.key].limits)}
 
 
-def _passes(cell: EventCell) -> bool:
-    return cell.verdict is Verdict.PROVED or (cell.verdict is None and cell.is_simulated)
-
-
 def _clients_of_broken(run: RunVerdicts) -> set[str]:
     """The workloads that need another one which the run refutes, and which does not need them in return."""
     refuted = {each.workload for each in run.parts if each.verdict is Verdict.REFUTED}
@@ -147,7 +143,7 @@ def _without_proofs(
 ) -> tuple[list[PropertyResult], list[EventCell]]:
     """The verdicts and the parts that leave some passing cells UNDETERMINED."""
     results, parts = list[PropertyResult](), list[EventCell]()
-    for cell in (each for each in result.cells if each.key in reasons and _passes(each)):
+    for cell in (each for each in result.cells if each.key in reasons and each.passes):
         names = [each.property_name for each in cell.parts]
         name = CONVERGE if CONVERGE in names else next(iter(names), CONVERGE)
         gap = Evidence(Kind.GAP, Source.SIMULATION, reasons[cell.key])
