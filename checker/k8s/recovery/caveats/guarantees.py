@@ -50,7 +50,6 @@ class _ServerResult(GroupResult):
 
     guarantees: tuple[Guarantee, ...] = ()
     """One for each need; empty without a proof."""
-    is_interrupted: bool = False
 
 
 @frozen(kw_only=True, eq=False)
@@ -76,7 +75,7 @@ class _ServerSearch:
         result = joined(check_one(attrs.evolve(subject, system=system), check, progress))
         found = _ServerResult.of(subject, with_audit(result, system, system.bounds, len(self.plan.groups)))
         if found.result.verdict is not Verdict.PROVED:
-            return attrs.evolve(found, is_interrupted=found.is_stopped_by(StoppedBy.USER))
+            return found
         # Other limits are about the whole cluster, and so stand on the cells of the clients anyway.
         states, own = system.initial_states, owners_in(self.server.constants)
         limits = (each for one in found.result.properties for each in one.caveats if each.about in own)
@@ -92,13 +91,8 @@ class _ServerSearch:
         return attrs.evolve(found, guarantees=tuple(guarantees))
 
     def skipped(self, reason: StopReason) -> _ServerResult:
-        return _ServerResult(
-            result=CheckResult(engine=self.plan.request.engine, timing=self.server.scope.timing),
-            initial_states=0,
-            incomplete=reason,
-            independence_property="",
-            is_interrupted=reason.by is StoppedBy.USER,
-        )
+        nothing = CheckResult(engine=self.plan.request.engine, timing=self.server.scope.timing)
+        return _ServerResult(result=nothing, incomplete=reason)
 
     def portable(self) -> _ServerSearch:
         return attrs.evolve(self, plan=self.plan.portable())
@@ -157,5 +151,5 @@ class Guarantees:
         left = self.scheduler.limit.left()
         limit = TimeLeft(left and SHARE_OF_SECONDS * left)
         (found,) = attrs.evolve(self.scheduler, check=check, limit=limit).run([search], lambda *_: None)
-        self.is_interrupted = found.is_interrupted
+        self.is_interrupted = found.result.verdict is not Verdict.PROVED and found.is_stopped_by(StoppedBy.USER)
         return found
