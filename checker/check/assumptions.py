@@ -4,9 +4,9 @@ from collections.abc import Callable
 from functools import lru_cache
 from typing import Any
 
-from clusterproof.checker.check.finer_clocks import has_own_slow_step
 from clusterproof.checker.search.shared.answers import has_clock
 from clusterproof.checker.search.shared.marks import marks_named_by
+from clusterproof.checker.search.shared.slow_steps import own_slow_steps
 from clusterproof.notices import Notice, Place, as_notices
 from clusterproof.runtime.built_in import is_built_in
 from clusterproof.runtime.compiled import Compiled
@@ -35,7 +35,7 @@ def assumptions_of(compiled: Compiled, *, has_ticked: bool = False) -> tuple[Not
     if has_clock(compiled):
         ticks = compiled.ticks or has_ticked
         lines += TIMED_ASSUMPTIONS[:1] if ticks else TIMED_ASSUMPTIONS
-        lines += [SLOW_STEPS] if has_own_slow_step(compiled) and not ticks else []
+        lines += [SLOW_STEPS] if own_slow_steps(compiled) and not ticks else []
     budgets = system.budgets.items()
     lines += (
         Notice(f"budget {dashed(action.name)}: {getattr(budget, 'value', budget)}", place=Place.SCOPE)

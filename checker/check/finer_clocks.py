@@ -54,11 +54,6 @@ def _has_slow_steps(compiled: Compiled) -> bool:
     return has_clock(compiled) and is_slow
 
 
-def has_own_slow_step(compiled: Compiled) -> bool:
-    """Whether a step of the user, which is no fault, may wait."""
-    return bool(own_slow_steps(compiled))
-
-
 def skipped_seconds(compiled: Compiled) -> list[Limit]:
     """The limit of a user's slow steps and timers in a built-in model, which has too many states to repeat its proofs.
 
@@ -66,7 +61,7 @@ def skipped_seconds(compiled: Compiled) -> list[Limit]:
     """
     if compiled.schema.is_own or compiled.ticks or not has_clock(compiled):
         return []
-    if has_own_slow_step(compiled):
+    if own_slow_steps(compiled):
         return [Limit(LimitKind.JUMPING_CLOCK, detail="a slow step of yours may also come in between")]
     if compiled.schema.own_timer_slots:
         return [Limit(LimitKind.JUMPING_CLOCK, detail="a step may also come while a Timer of yours runs")]

@@ -57,13 +57,8 @@ def swarm_configs(draw: st.DrawFn, actions_of_scopes: Sequence[Sequence[str]]) -
     )
 
 
-def drawn_configs(actions_of_scopes: Sequence[Sequence[str]], count: int, seed: int) -> list[SwarmConfig]:
-    """Draw `count` configurations; the same seed gives the same ones."""
-    return drawn_examples(swarm_configs(actions_of_scopes), count, seed)
-
-
 def drawn_examples[T](strategy: st.SearchStrategy[T], count: int, seed: int) -> list[T]:
-    """Draw `count` examples of a strategy."""
+    """Draw `count` examples of a strategy; the same seed gives the same ones."""
     return outside_given(lambda: _drawn_examples(strategy, count, seed))
 
 

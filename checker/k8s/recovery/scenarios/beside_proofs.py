@@ -63,7 +63,7 @@ class RunsBesideProofs:
             result = self._with_failure(result, each)
         reason = INTERRUPTED if was_interrupted() else share_of(self.limit.over())
         unplayed = self._wanted(passing, simulated)
-        result = _with_parts(result, *_without_proofs(result, dict.fromkeys(unplayed, (reason,))))
+        result = _without_proofs(result, dict.fromkeys(unplayed, (reason,)))
         excuses = {each.key: each.excuse_kind for each in self._waiting}
         cells = tuple(attrs.evolve(e, excuse_kind=e.excuse_kind or excuses.get(e.key)) for e in result.cells)
         return attrs.evolve(result, cells=cells, scenarios=self._played)
@@ -117,7 +117,7 @@ class RunsBesideProofs:
             return all(e.verdict is not Verdict.REFUTED for e in cell.parts if e.property_name == part.property_name)
 
         result = _with_parts(result, *run.refuting(is_new))
-        return _with_parts(result, *_without_proofs(result, _stuck_behind_a_drain(run, cells)))
+        return _without_proofs(result, _stuck_behind_a_drain(run, cells))
 
 
 def _stuck_behind_a_drain(run: RunVerdicts, cells: Mapping[CellKey, EventCell]) -> dict[CellKey, Reasons]:
@@ -138,10 +138,8 @@ def _clients_of_broken(run: RunVerdicts) -> set[str]:
     return {name for name in refuted if any(name not in needs[server] for server in needs[name] & refuted)}
 
 
-def _without_proofs(
-    result: CheckResult, reasons: Mapping[CellKey, Reasons]
-) -> tuple[list[PropertyResult], list[EventCell]]:
-    """The verdicts and the parts that leave some passing cells UNDETERMINED."""
+def _without_proofs(result: CheckResult, reasons: Mapping[CellKey, Reasons]) -> CheckResult:
+    """The result in which some passing cells are UNDETERMINED."""
     results, parts = list[PropertyResult](), list[EventCell]()
     for cell in (each for each in result.cells if each.key in reasons and each.passes):
         names = [each.property_name for each in cell.parts]
@@ -150,7 +148,7 @@ def _without_proofs(
         one = PropertyResult(name=name, object_name=cell.workload, evidence=(gap,))
         results.append(one)
         parts.append(attrs.evolve(cell, evidence=one.evidence, keys=(one.key,), parts=()))
-    return results, parts
+    return _with_parts(result, results, parts)
 
 
 def _with_parts(result: CheckResult, results: Sequence[PropertyResult], parts: Sequence[EventCell]) -> CheckResult:

@@ -12,7 +12,7 @@ from support.systems.small import Number, all_is_done, lease, nobody_notices, sh
 from unit.checker.explore.contexts import context_of
 
 from clusterproof import Component, SpecError, System
-from clusterproof.checker.explore.configs import MAX_CHANGES, drawn_configs, swarm_configs
+from clusterproof.checker.explore.configs import MAX_CHANGES, drawn_examples, swarm_configs
 from clusterproof.checker.search.shared.breadth_first import StepName
 from clusterproof.checker.search.walks.schedule import Schedule, Weights, is_disturbance
 from clusterproof.checker.search.walks.swarm import SwarmConfig
@@ -125,7 +125,7 @@ def test_manners_are_drawn_within_bounds(config):
 
 def test_a_seed_decides_the_mixes():
     """The same seed gives the same mixes and another seed others, already in the first one."""
-    first, again, other = (drawn_configs([NAMES], 5, seed) for seed in (1, 1, 2))
+    first, again, other = (drawn_examples(swarm_configs([NAMES]), 5, seed) for seed in (1, 1, 2))
 
     assert first == again
     assert len(first) == 5
