@@ -157,9 +157,7 @@ def _searched_quietly(scheduler: Scheduler, bounds: Bounds, plan: EventPlan) -> 
     with deferred_interrupts() as interrupted:
         simulations = _Simulations(scheduler=scheduler, progress=ProgressLine(io.StringIO()), interrupted=interrupted)
         _, searches = simulations.prepared(plan, bounds)
-    found = (
-        [each.skipped(INTERRUPTED) for each in searches] if interrupted else scheduler.run(searches, lambda *_: None)
-    )
+    found = [each.skipped(INTERRUPTED) for each in searches] if interrupted else scheduler.run(searches)
     return dict(zip(searches, found, strict=True))
 
 
@@ -295,7 +293,7 @@ class _Simulations:
         share = TimeLeft(self.scheduler.limit.left(SIMULATED_SHARE))
         scheduler = attrs.evolve(self.scheduler.quiet(), bounds=bounds, limit=share)
         silent = _Simulations(scheduler=scheduler, progress=ProgressLine(io.StringIO()), interrupted=self.interrupted)
-        found = scheduler.run(silent.of(whole), lambda *_: None)
+        found = scheduler.run(silent.of(whole))
         self.interrupted.extend(True for each in found if each.is_stopped_by(StoppedBy.USER))
         return found
 

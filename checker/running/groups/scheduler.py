@@ -48,7 +48,7 @@ class Scheduler:
     def run[Result: GroupResult](
         self,
         searches: Sequence[Search[Result]],
-        on_found: Callable[[int, Result], object],
+        on_found: Callable[[int, Result], object] = lambda *_: None,
         groups: Sequence[GroupTime] | None = None,
     ) -> list[Result]:
         """Give each search a share of the time. Repeat those that ran out of it, as long as twice as much is left.

@@ -150,6 +150,6 @@ class Guarantees:
         check = attrs.evolve(self.scheduler.check.tentative(), stop_at_first=True, audit=False)
         left = self.scheduler.limit.left()
         limit = TimeLeft(left and SHARE_OF_SECONDS * left)
-        (found,) = attrs.evolve(self.scheduler, check=check, limit=limit).run([search], lambda *_: None)
+        (found,) = attrs.evolve(self.scheduler, check=check, limit=limit).run([search])
         self.is_interrupted = found.result.verdict is not Verdict.PROVED and found.is_stopped_by(StoppedBy.USER)
         return found

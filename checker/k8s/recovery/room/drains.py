@@ -148,7 +148,7 @@ class _Drains:
             if not plan.additions.properties:  # the group may be a server, whose pods must come back
                 plan = plan.with_default_question()
             search = EventSearch(plan=plan, group=alone, question=question, unanswered=(), has_uncordon=False)
-            (found,) = attrs.evolve(quiet, bounds=with_allowance(quiet.bounds)).run([search], lambda *_: None)
+            (found,) = attrs.evolve(quiet, bounds=with_allowance(quiet.bounds)).run([search])
             self._is_interrupted = found.is_stopped_by(StoppedBy.USER)
             self._movable[key] = set(_passed_rows(found))
         return self._movable.get(key, set())
