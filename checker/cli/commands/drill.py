@@ -15,7 +15,7 @@ from clusterproof.checker.cli.drain_option import drain_report, refuse_conflicts
 from clusterproof.checker.cli.each_environment import Turn, covered_by, each_environment
 from clusterproof.checker.cli.explain_option import explain_codes, is_explained
 from clusterproof.checker.cli.from_option import planned_comparison
-from clusterproof.checker.cli.input_options import input_fields
+from clusterproof.checker.cli.input_options import input_request
 from clusterproof.checker.cli.invocation import InputOptions, Invocation
 from clusterproof.checker.cli.paths import has_input, one_target
 from clusterproof.checker.cli.ray_option import machines_at, ray_address_of
@@ -54,7 +54,6 @@ from clusterproof.checker.reports.terminal.workflow_log import is_github
 from clusterproof.checker.request.command_lines import repeating_command
 from clusterproof.checker.request.environments import Covered, environment_of, environments_of, in_environment
 from clusterproof.checker.request.errors import UsageError
-from clusterproof.checker.request.merging import parse_settings
 from clusterproof.checker.request.omissions import unit_rows
 from clusterproof.checker.request.request import ALL_EVENTS, DrillChoice, Request, is_number
 from clusterproof.checker.request.targets import require_input
@@ -316,8 +315,8 @@ def _number(text: str | None, option: str, maximum: int) -> int | None:
 
 def _request(options: argparse.Namespace, inputs: InputOptions) -> Request:
     """The request for these arguments, before it is expanded."""
-    fields = input_fields(options, inputs)
-    settings = fields.pop("settings") | parse_settings(options.set)
+    request = input_request(options, inputs)
+    settings = dict(request.settings)
     if options.startup is not None:
         settings["startup"] = options.startup
     named = tuple(each for each in options.event if each != ALL_EVENTS)
@@ -338,7 +337,7 @@ def _request(options: argparse.Namespace, inputs: InputOptions) -> Request:
         seed=_number(options.seed, "--seed", MAX_SEED),
         placements=_number(options.placements, "--placements", MAX_PLACEMENTS),
     )
-    return Request(target=inputs.target, settings=settings, accept=tuple(options.accept), drill=choice, **fields)
+    return attrs.evolve(request, settings=settings, accept=tuple(options.accept), drill=choice)
 
 
 def _list_units(request: Request) -> int:
