@@ -101,8 +101,7 @@ class Scheduler:
             needed=[*needed.values()],
             bounds=self.bounds,
             limit=self.limit,
-            stop_at_first=self.check.stop_at_first,
-            workers=self.check.workers,
+            options=self.check,
             progress=self.progress,
             on_found=note,
         )

@@ -86,7 +86,7 @@ class Batch:
 
     @deferred_interrupts()
     def run[Result: SearchResult](
-        self, search: Callable[[Share, ShowProgress], Result], progress: ShowProgress
+        self, progress: ShowProgress, search: Callable[[Share, ShowProgress], Result]
     ) -> BatchResult[Result]:
         """Run the searches. A refutation ends the batch, so that the check can show it at once."""
         found: list[tuple[Result, Allowance]] = []
