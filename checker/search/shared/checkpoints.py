@@ -76,12 +76,9 @@ class CheckpointDirectory:
 
 
 def _versions() -> dict[str, object]:
-    from importlib.metadata import PackageNotFoundError, version  # noqa: PLC0415  (few runs need it)
+    from clusterproof.checker.version import installed_version  # noqa: PLC0415  (few runs need it)
 
-    try:
-        own = version("clusterproof")
-    except PackageNotFoundError:
-        own = "not installed"
+    own = installed_version() or "not installed"
     python = ".".join(platform.python_version_tuple()[:2])
     return {"format": FORMAT, "clusterproof": own, "code": _own_code(), "python": python}
 
