@@ -75,7 +75,7 @@ class Checkpointer:
         self._write(
             self.ended_path,
             {
-                "cut": search.cut and [search.cut, search.cut.by.name],
+                "cut": search.cut and [search.cut.text, search.cut.by.name],
                 "needs_more_bits": search.needs_more_bits,
                 **self._bounds(),
             },
