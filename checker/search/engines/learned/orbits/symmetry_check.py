@@ -34,7 +34,6 @@ from clusterproof.checker.search.engines.learned.orbits.relevant_renamings impor
     RelevantRenamings,
     TooManyRenamingsError,
 )
-from clusterproof.checker.search.engines.learned.orbits.representatives import Representative, RepresentativeCache
 from clusterproof.checker.search.engines.learned.orbits.sample_renamings import SampleRenamings
 from clusterproof.checker.search.symmetry.declared import asymmetry_message
 from clusterproof.checker.search.symmetry.renaming import Renamer
@@ -42,7 +41,7 @@ from clusterproof.claims import Property
 from clusterproof.components import Action
 from clusterproof.data_classes import define
 from clusterproof.equal_names import is_all_built_in, is_declared_to_ignore_names
-from clusterproof.errors import ImpureError, SpecError, UserCodeError
+from clusterproof.errors import SpecError
 from clusterproof.runtime.compiled import Compiled
 from clusterproof.runtime.evaluation import Evaluation, Judgement
 from clusterproof.runtime.instances import Instance, PropertyInstance
@@ -75,7 +74,6 @@ class SymmetryCheck:
     renamed_calls: int = field(init=False, default=0)
     """The number of comparisons so far."""
     _thorough_counts: Counter[object] = field(init=False, factory=Counter)
-    _representatives: RepresentativeCache | None = field(init=False, default=None)
     _samples: SampleRenamings = field(init=False)
     _relevant: RelevantRenamings = field(init=False)
     _hidden: HiddenNames = field(init=False)
@@ -91,8 +89,6 @@ class SymmetryCheck:
         self._relevant = RelevantRenamings(self.compiled, self.classes.of)
         self._hidden = HiddenNames(self.compiled, self._relevant)
         self._pools = PoolUse(self.compiled, self.classes)
-        if len(self.classes.of) == 1:  # the joint rotations of several classes form no group
-            self._representatives = RepresentativeCache(self.compiled, self.classes.of[0])
 
     def completed[Known: (Evaluation, Judgement)](
         self, row: str, instance: Instance | PropertyInstance, function: object, known: Known, more: tuple[int, ...]
@@ -132,21 +128,16 @@ class SymmetryCheck:
             self._pools.check_deadline(row, instance, known)
             if not self._is_due(action):
                 return ()
-            other = None if self._representatives is None else self._representatives.representative_of(instance, known)
-            if other is None:
-                return self._check_action(row, instance, known, self._samples.always)
-            return self._check_representative(other, row, known)
+            return self._check_action(row, instance, known)
 
-    def _check_action(
-        self, row: str, instance: Instance, known: Evaluation, renamers: Sequence[Renamer]
-    ) -> tuple[int, ...]:
+    def _check_action(self, row: str, instance: Instance, known: Evaluation) -> tuple[int, ...]:
         """Compare an evaluation under some renamings, and return the extra reads."""
 
         def compare(renamer: Renamer, known: Evaluation) -> Comparison | None:
             return compare_action(renamer, row, instance, known)
 
         given = ids_in_arguments(instance, self.classes.of)
-        failing, extra_reads = self._compare(Call(instance, row), given, known, compare, renamers)
+        failing, extra_reads = self._compare(Call(instance, row), given, known, compare)
         self._raise_if_failing(instance, failing)
         return extra_reads
 
@@ -156,7 +147,6 @@ class SymmetryCheck:
         given: Sequence[ClassId],
         known: Known,
         compare: Callable[[Renamer, Known], Comparison | None],
-        renamers: Sequence[Renamer],
     ) -> tuple[list[tuple[IdClass, Renamer]], tuple[int, ...]]:
         """The renamings with which a function does not commute, and its extra reads."""
         function, row = call.function, call.rows
@@ -170,31 +160,16 @@ class SymmetryCheck:
             self.renamed_calls += 1
             return self._record(function, compare(renamer, known), extra_reads)
 
-        failing = self._failing(function, passes, extra_reads, renamers)
+        failing = self._failing(function, passes, extra_reads)
         if not failing and not self._needs_no_names(call, given, known, passes, extra_reads):
             failing = self._failing_relevant(function, given, row, known, passes, extra_reads)
         if folds and not failing and function in self.unfolded:  # its folds are not plain under other names
-            return self._compare(call, given, known, compare, renamers)
+            return self._compare(call, given, known, compare)
         return failing, tuple(extra_reads)
 
     def _is_tested(self, function: Function) -> bool:
         """Whether a function belongs to the Kubernetes model, whose tests run it under renamings."""
         return self.compiled.system.recomputes and is_all_built_in(function)
-
-    def _check_representative(self, other: Representative, row: str, known: Evaluation) -> tuple[int, ...]:
-        """Like `_check_action`, through the cached check for the first id of the class."""
-        cache: Any = self._representatives
-        there = other.renamer.row(row)
-        if (found := cache.checked.find(other.first.number, there)) is None:
-            try:
-                done = self.compiled.evaluate(there, other.first)
-            except SpecError, UserCodeError, ImpureError:  # it raised nothing for the other id
-                self._raise_if_failing(other.first, [(cache.id_class, other.renamer)])
-                raise
-            found = done.also_reading(self._check_action(there, other.first, done, cache.rotations()))
-            cache.checked.add(other.first.number, found.reads, there, found, str(other.first))
-        slots = map(other.renamer.back.__getitem__, found.reads)
-        return tuple(slot for slot in slots if slot not in known.reads)
 
     def _is_due(self, function: Function) -> bool:
         """Whether to compare this evaluation of a function."""
@@ -229,15 +204,14 @@ class SymmetryCheck:
         function: Function,
         passes: Callable[[Renamer], Comparison | None],
         extra_reads: dict[int, None],
-        renamers: Sequence[Renamer],
     ) -> list[tuple[IdClass, Renamer]]:
-        """The renamings that do not pass, among these and the others that are due.
+        """The renamings that do not pass, among those that are due.
 
         extra_reads: grows with each call of `passes`. The reads of the thorough checks are removed again, because not
         every evaluation gets them.
         """
-        failing = [one for one in renamers if not passes(one)]
-        if renamers is self._samples.always and (extra_reads or not self._is_tested(function)):
+        failing = [one for one in self._samples.always if not passes(one)]
+        if extra_reads or not self._is_tested(function):
             failing += [one for one in self._samples.remaining if not passes(one)]
         always = dict(extra_reads)
         if failing:
@@ -350,7 +324,7 @@ class SymmetryCheck:
 
             given = ids_in_arguments(instance, self.classes.of)
             given += ids_in_arguments(step, self.classes.of) if step and instance.prop.wants_step else ()
-            failing, extra_reads = self._compare(call, given, known, compare, self._samples.always)
+            failing, extra_reads = self._compare(call, given, known, compare)
         return frozenset(each.hint for each, _ in failing), extra_reads
 
     @contextmanager

@@ -1,4 +1,4 @@
-"""Actions about equal ids are compared for the first id of a class, on behalf of the others."""
+"""One id that an action treats differently is found among many, whichever id is evaluated first."""
 
 from typing import NewType
 
@@ -23,38 +23,21 @@ class House:
 
 
 def house(action):
-    """Return a system with interchangeable lamps, and the lamps that its only action was called for."""
-    called = []
+    """Return a system with interchangeable lamps."""
     component = Component("house")
 
     @component.action
     def change(h: House, a: Lamp) -> None:
         """Change something about a lamp."""
-        called.append(a)
         action(h, a)
 
-    return Compiled(System(House(on=Map((a, False) for a in LAMPS)), components=[component], symmetric=[Lamp])), called
+    return Compiled(System(House(on=Map((a, False) for a in LAMPS)), components=[component], symmetric=[Lamp]))
 
 
 def switch_on(h: House, a: Lamp) -> None:
     """Switch on a lamp."""
     require(not h.on[a])
     h.on[a] = True
-
-
-def test_what_was_compared_for_one_id_is_not_compared_again_for_others():
-    """After one lamp was compared with all others, each of the others is known to be treated equally."""
-    compiled, called = house(switch_on)
-    watch, row = SymmetryCheck(compiled, find_classes(compiled)), compiled.initial_rows()[0]
-    first, *others = compiled.instances
-    watch.check(row, first)
-    assert set(called) == set(LAMPS)
-
-    evaluations = [compiled.evaluate(row, other) for other in others]
-    called.clear()
-
-    assert [watch.check(row, *each) for each in zip(others, evaluations, strict=True)] == [()] * len(others)
-    assert called == []
 
 
 @pytest.mark.parametrize("odd", [LAMPS[1], LAMPS[-1]])
@@ -66,7 +49,7 @@ def test_an_id_that_is_treated_differently_is_found_from_each_other_one(odd, loo
         require(a != odd)
         switch_on(h, a)
 
-    compiled, _ = house(switch_on_others)
+    compiled = house(switch_on_others)
     watch = SymmetryCheck(compiled, find_classes(compiled))
 
     with pytest.raises(SpecError, match="treats ids differently that are declared symmetric"):
@@ -79,7 +62,7 @@ def test_an_id_that_is_treated_differently_in_some_states_is_found_there():
     def switch(h: House, a: Lamp) -> None:
         h.on[a] = not h.on[a] or a == LAMPS[-1]
 
-    compiled, _ = house(switch)
+    compiled = house(switch)
     watch, row = SymmetryCheck(compiled, find_classes(compiled)), compiled.initial_rows()[0]
     for instance in compiled.instances:
         watch.check(row, instance)
