@@ -9,6 +9,7 @@ from collections.abc import Callable, Iterator, Sequence
 from clusterproof.checker.check.single_faults import Results
 from clusterproof.checker.results.audit import Ticking
 from clusterproof.checker.results.limit_kinds import LimitKind
+from clusterproof.checker.results.reasons import as_one_notice
 from clusterproof.checker.results.result import PropertyResult, apply_limits
 from clusterproof.checker.results.stop_reason import StoppedBy, StopReason, names_a_bound, stopped_by
 from clusterproof.checker.results.verdict import Verdict
@@ -86,7 +87,7 @@ def repeat_proofs(compiled: Compiled, results: Results, search: Search) -> Ticki
         if not left:
             return Ticking(states=states)
         if is_proof or stopped_by(extent.cut) is StoppedBy.USER:
-            cut = extent.cut or Notice(found[left[0]].reason)
+            cut = extent.cut or as_one_notice(found[left[0]].reasons)
     why = f"the search in between stopped at {cut}" if names_a_bound(cut) else str(cut)
     for instance in left:
         results[instance] = apply_limits(results[instance], [Limit(LimitKind.JUMPING_CLOCK, detail=why)])

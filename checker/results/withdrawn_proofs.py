@@ -3,7 +3,7 @@
 import attrs
 
 from clusterproof.checker.results.evidence import Kind, Source
-from clusterproof.checker.results.reasons import in_one_text
+from clusterproof.checker.results.reasons import as_one_notice, as_reasons
 from clusterproof.checker.results.result import CheckResult
 from clusterproof.checker.results.stop_reason import as_stop_reason
 from clusterproof.notices import Notice
@@ -19,7 +19,7 @@ def with_disputes_settled(result: CheckResult) -> CheckResult:
 
 def without_proofs(result: CheckResult, *why: str | Notice) -> CheckResult:
     """Doubt every answer that needs all states. Counterexamples remain."""
-    cut = as_stop_reason(why[0] if len(why) == 1 else in_one_text(why))
+    cut = as_stop_reason(as_one_notice(as_reasons(why)))
     return attrs.evolve(
         result,
         properties=tuple(one.with_evidence(Kind.DOUBT_ABOUT_STATES, Source.SEARCH, *why) for one in result.properties),

@@ -3,9 +3,12 @@
 from typing import Any
 
 import pytest
+from attrs import evolve
 
 from clusterproof import Claims, Component, System, Timer, always, claim, label, process, require, state
+from clusterproof.checker.results.audit import Audit
 from clusterproof.checker.results.limit_kinds import LimitKind
+from clusterproof.checker.results.stop_reason import INTERRUPTED
 from clusterproof.testing import Verdict, check_system, explore_system
 
 pytestmark = pytest.mark.slow
@@ -98,6 +101,16 @@ def test_an_interrupted_test_leaves_a_warning(monkeypatch: pytest.MonkeyPatch) -
     monkeypatch.setattr("clusterproof.checker.check.late_steps.drawn_wait", interrupt)
 
     assert any("Ctrl-C" in each for each in check_system(hasty()).warnings)
+
+
+def test_ctrl_c_in_an_earlier_test_keeps_no_hasty_proof(monkeypatch):
+    """The late steps are still tried after Ctrl-C has ended the kernel or the audit."""
+    interrupted = Audit(cut=INTERRUPTED)
+    monkeypatch.setattr(
+        "clusterproof.checker.check.complete._tested", lambda result, *_: evolve(result, audit=interrupted)
+    )
+
+    assert check_system(hasty()).verdict is Verdict.UNDETERMINED
 
 
 def test_a_loop_is_a_stopped_clock() -> None:
