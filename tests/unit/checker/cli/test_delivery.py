@@ -127,6 +127,15 @@ def test_a_lost_result_fails_the_run(command: Command) -> None:
     assert [line[:12] for line in ran.out.splitlines() if "exit code" in line] == ["exit code 2:"]
 
 
+@pytest.mark.slow
+@pytest.mark.skipif(not Path("/dev/full").exists(), reason="this system has no /dev/full")
+def test_a_lost_result_of_a_cluster_names_one_exit_code(command: Command) -> None:
+    """The short last line of a passing cluster is replaced, too."""
+    ran = command("prove", "hello-server", "--event=container-crash", "--cores=1", "--junit=/dev/full")
+
+    assert [line[:12] for line in ran.out.splitlines() if "exit code" in line] == ["exit code 2:"]
+
+
 @pytest.mark.usefixtures("bridge")
 def test_files_that_belong_together_appear_together() -> None:
     """If one of several files cannot be written, none is."""
