@@ -71,6 +71,14 @@ def test_an_option_for_one_cluster_keeps_to_one(option: str) -> None:
 
 
 @pytest.mark.slow
+def test_the_details_name_one_exit_code():
+    """The last line of an environment that passes does not stand in a report that fails."""
+    lines = proved(FLAWED, "-v").out.splitlines()
+
+    assert [each[:12] for each in lines if each.startswith("exit code")] == ["exit code 1:"]
+
+
+@pytest.mark.slow
 def test_commands_and_traces_repeat_the_environment() -> None:
     """The traces of a further environment have their own folder."""
     lines = proved(FLAWED, "-v").out.splitlines()
