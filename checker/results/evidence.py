@@ -79,13 +79,6 @@ class Evidence(NamedTuple):
         return cls(kind, source, as_reasons(reasons))
 
 
-class Decision(NamedTuple):
-    """A verdict, which is None if nothing was checked, and the piece of evidence that has decided it."""
-
-    verdict: Verdict | None
-    by: Evidence
-
-
 NO_ANSWER = Evidence.of(Kind.GAP, Source.SEARCH, "it got no answer")
 
 ON_EVERY_STATE = frozenset({Kind.PROOF, Kind.UNREACHABLE, Kind.NO_CLAIM})
@@ -109,15 +102,15 @@ _PRECEDENCE = {
 }
 
 
-def decide(evidence: Sequence[Evidence]) -> Decision:
-    """The verdict of the first row of the table that has evidence. Of several equal kinds, the earliest speaks."""
+def decide(evidence: Sequence[Evidence]) -> Evidence:
+    """The evidence for the first row of the table that has any. Of several equal kinds, the earliest speaks."""
     earliest = {each.kind: each for each in reversed(evidence)}
     if ON_EVERY_STATE.isdisjoint(earliest):
         earliest.pop(Kind.DOUBT_ABOUT_STATES, None)
-    for kind, verdict in _PRECEDENCE.items():
+    for kind in _PRECEDENCE:
         if kind in earliest:
-            return Decision(verdict, earliest[kind])
-    return Decision(Verdict.UNDETERMINED, NO_ANSWER)
+            return earliest[kind]
+    return NO_ANSWER
 
 
 @frozen(kw_only=True)
@@ -125,20 +118,20 @@ class Judged:
     """A record whose verdict follows from its evidence."""
 
     evidence: tuple[Evidence, ...] = ()
-    decision: Decision = attrs.field(init=False, eq=False, repr=False)
+    deciding: Evidence = attrs.field(init=False, eq=False, repr=False)
 
     def __attrs_post_init__(self) -> None:
-        object.__setattr__(self, "decision", decide(self.evidence))
+        object.__setattr__(self, "deciding", decide(self.evidence))
 
     @property
     def verdict(self) -> Verdict | None:
         """None if nothing was checked."""
-        return self.decision.verdict
+        return _PRECEDENCE[self.deciding.kind]
 
     @property
     def reasons(self) -> Reasons:
         """The parts of `reason`."""
-        return self.decision.by.reasons
+        return self.deciding.reasons
 
     @property
     def reason(self) -> str:
@@ -152,7 +145,7 @@ class Judged:
     @property
     def decided_by(self) -> Kind:
         """The kind of the evidence that has decided."""
-        return self.decision.by.kind
+        return self.deciding.kind
 
     def with_evidence(self, kind: Kind, source: Source, *reasons: str | Notice | None) -> Self:
         """The same with one more piece of evidence."""
@@ -164,5 +157,5 @@ class Judged:
 
     def explained(self, *reasons: str | Notice | None) -> Self:
         """The same verdict in other words."""
-        others = (each for each in self.evidence if each != self.decision.by)
-        return attrs.evolve(self, evidence=(self.decision.by._replace(reasons=as_reasons(reasons)), *others))
+        others = (each for each in self.evidence if each != self.deciding)
+        return attrs.evolve(self, evidence=(self.deciding._replace(reasons=as_reasons(reasons)), *others))

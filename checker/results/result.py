@@ -224,11 +224,8 @@ class SearchCounts:
 class Exploration(SearchCounts):
     """One search of a check."""
 
-    part: str = "whole"
-    """Always "whole". Like `cut_away`, it is kept for programs that read it."""
     properties: tuple[str, ...] = ()
     """The names of the properties that were checked."""
-    cut_away: tuple[str, ...] = ()
     merged: bool = False
     """Whether partial-order reduction was used. The counts are then those of the kept states."""
     varied: tuple[FieldVariety, ...] = ()
@@ -460,9 +457,9 @@ class CheckResult(Displayed):
 
 def _exploration_json(one: Exploration) -> dict[str, Any]:
     return {
-        "slice": one.part,
+        "slice": "whole",  # the format keeps this key and `cut_away`
         "properties": list(one.properties),
-        "cut_away": list(one.cut_away),
+        "cut_away": [],
         "symmetry": one.symmetry,
         "states": one.states,
         **_full(one),

@@ -28,7 +28,7 @@ def files_with(checkout, is_wanted):
     ("record", "fields"),
     [(PropertyResult, {"name": "a"}), (EventCell, {"workload": "a", "event": "b"}), (EngineAnswer, {"instance": None})],
 )
-@pytest.mark.parametrize("name", ["verdict", "decision"])
+@pytest.mark.parametrize("name", ["verdict", "deciding"])
 def test_records_take_no_verdict(record, fields, name):
     """No stage can make or evolve a record with a verdict of its own choice."""
     with pytest.raises(TypeError, match=name):
@@ -46,7 +46,7 @@ def test_no_field_holds_a_verdict(checkout):
     found = files_with(checkout, lambda node: isinstance(node, ast.ClassDef) and has_field(node))
 
     # A row of the screen shows the most serious of several verdicts.
-    assert found == {"checker/results/evidence.py", "checker/reports/terminal/property_answers.py"}
+    assert found == {"checker/reports/terminal/property_answers.py"}
 
 
 @pytest.mark.slow

@@ -6,7 +6,7 @@ import pytest
 from hypothesis import given
 from hypothesis import strategies as st
 
-from clusterproof.checker.results.evidence import Evidence, Kind, Source, decide
+from clusterproof.checker.results.evidence import Evidence, Judged, Kind, Source, decide
 from clusterproof.checker.results.result import PropertyResult
 from clusterproof.checker.results.verdict import Verdict
 
@@ -43,9 +43,9 @@ def evidence(kinds):
 @pytest.mark.parametrize(("kind", "overruled", "verdict"), ROWS)
 def test_each_row(kind, overruled, verdict):
     """Each row of the table gives its verdict and its reason, whatever lower rows have evidence."""
-    decision = decide(evidence([*overruled, kind]))
+    decision = Judged(evidence=evidence([*overruled, kind]))
 
-    assert (decision.verdict, decision.by.reasons[0].text) == (verdict, kind.name)
+    assert (decision.verdict, decision.reason) == (verdict, kind.name)
 
 
 def test_every_kind_has_a_row():
@@ -56,7 +56,7 @@ def test_every_kind_has_a_row():
 @pytest.mark.parametrize("kinds", [[], [Kind.DOUBT_ABOUT_STATES]])
 def test_anything_else_is_undetermined(kinds):
     """A property about which no stage has said anything does not pass."""
-    assert decide(evidence(kinds)).verdict is UNDETERMINED
+    assert Judged(evidence=evidence(kinds)).verdict is UNDETERMINED
 
 
 @given(KINDS, st.randoms())
@@ -68,7 +68,7 @@ def test_the_order_of_stages_does_not_matter(kinds, chance):
 @given(KINDS, st.sampled_from(DOUBTS))
 def test_no_evidence_lifts_a_doubt(kinds, doubt):
     """Nothing is PROVED, or passes without a verdict, beside a gap, a counterexample or an error."""
-    assert decide(evidence([doubt, *kinds])).verdict not in (PROVED, None)
+    assert Judged(evidence=evidence([doubt, *kinds])).verdict not in (PROVED, None)
 
 
 @given(KINDS)
