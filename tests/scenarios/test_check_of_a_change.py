@@ -7,6 +7,7 @@ from pathlib import Path
 
 import attrs
 import pytest
+from attrs import evolve
 from support.harness.checkout import Checkout, parse
 from support.harness.commands import run_on
 from support.harness.effort import all_if_full, only_if_full
@@ -38,7 +39,8 @@ from clusterproof.checker.k8s.recovery.plan import EventPlan, WorkloadGroup
 from clusterproof.checker.k8s.recovery.planning import events_subject
 from clusterproof.checker.request.request import Request
 from clusterproof.checker.request.subject import Preparation
-from clusterproof.checker.results.stop_reason import StoppedBy
+from clusterproof.checker.results.audit import Audit
+from clusterproof.checker.results.stop_reason import INTERRUPTED
 
 pytestmark = pytest.mark.usefixtures("in_empty_folder")
 
@@ -304,7 +306,12 @@ def test_a_finding_is_not_new_without_the_earlier_answer(
 @pytest.mark.slow
 def test_a_finding_is_not_new_after_an_interrupt(monkeypatch: pytest.MonkeyPatch) -> None:
     """The earlier version is then not searched at all, but a workload that it lacks cannot have failed in it."""
-    monkeypatch.setattr(change, "_stops", lambda _: {StoppedBy.USER})
+    findings, audit = change.EarlierVersion.findings, Audit(cut=INTERRUPTED)
+    monkeypatch.setattr(
+        change.EarlierVersion,
+        "findings",
+        lambda self, result, *rest: findings(self, evolve(result, audit=audit), *rest),
+    )
     for old, code in ((WEB, BLOCKING), 3), ((CART,), 1):
         Path("old.yaml").write_text(as_text(*old))
 
