@@ -60,4 +60,4 @@ def searched_overlaps(
     if properties is not None or outputs.skipped:
         report = joined_reports(report, properties or skipped_report(call))
     last = report.conclusion.exit_line(unread_count(plan.facts.coverage.omitted))
-    return attrs.evolve(report, text=f"{report.text}\n{last}\n")
+    return attrs.evolve(report, text=f"{report.text}\n{last}\n", has_exit_line=True)

@@ -48,6 +48,8 @@ class Report:
     """The sources that a guess has left out, each with the reason."""
     text: str = ""
     """The report for the terminal."""
+    has_exit_line: bool = False
+    """Whether the last line of that text names the exit code. The report of a drill has no such line."""
     data: Callable[[], Mapping[str, Any]] = dict
     """Returns the keys of the JSON that only this command has."""
     warnings: Sequence[Answer] = ()
@@ -73,6 +75,12 @@ class Report:
     def exit_code(self) -> int:
         """The exit code of the command."""
         return self.conclusion.exit_code
+
+    @property
+    def body(self) -> str:
+        """The text without the line of the exit code, which a later stage may still change."""
+        lines = self.text.splitlines(keepends=True)
+        return "".join(lines[:-1] if self.has_exit_line else lines)
 
     @property
     def title(self) -> str:

@@ -65,10 +65,6 @@ class Conclusion:
         """The last line of the report. clauses: the counts of what its reason does not cover."""
         return "; ".join([f"exit code {self.exit_code}: {self.reason.words}", *filter(None, clauses)])
 
-    def is_told_by(self, line: str) -> bool:
-        """Whether a line of a report is the one with its exit code, whatever words follow that."""
-        return line.startswith(f"exit code {self.exit_code}: ")
-
 
 def conclude(answers: Iterable[Answer], gaps: Iterable[Gap], order: Order, more: Iterable[Reason] = ()) -> Conclusion:
     """The most serious reason of a run. No run passes by default: without any reason, nothing was checked.

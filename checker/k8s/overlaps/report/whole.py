@@ -96,7 +96,7 @@ def joined_reports(own: Report, other: Report) -> Report:
     assert document is not None
     assert other_document is not None
     conclusion = own.conclusion.with_reason(other.conclusion.reason)
-    first, *inner, _ = other.text.splitlines()  # these two lines conclude only a half of the run
+    first, *inner = other.body.splitlines()  # the first line concludes only a half of the run
     is_decisive = not conclusion.passes and conclusion.reason is other.conclusion.reason
     lines = [first, *inner, "", own.text] if is_decisive else [own.text, *inner]
     failure = other.headline if is_decisive else ""
