@@ -8,6 +8,7 @@ import textwrap
 
 import pytest
 from support.harness.commands import run_command
+from support.harness.effort import pairs
 
 from clusterproof import SpecError
 from clusterproof.checker.cli.arguments import parse
@@ -200,8 +201,7 @@ TOOLS = {
 
 
 @pytest.mark.slow
-@pytest.mark.parametrize("tool", TOOLS)
-@pytest.mark.parametrize("way", ["a partial", "is", "output"])
+@pytest.mark.parametrize(("tool", "way"), pairs(TOOLS, ["a partial", "is", "output"]))
 def test_it_works_beside_other_tools(tool, way, tmp_path):
     """They watch the same code, and each switches off the events that it has seen."""
     written(*(REFUSED | ALLOWED)[way][:2], size=30)

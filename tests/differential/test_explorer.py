@@ -10,7 +10,7 @@ from attrs import frozen
 from hypothesis import HealthCheck, given, seed, settings
 from hypothesis import strategies as st
 from planted.systems import outage_with_lost_node, rollout
-from support.harness.effort import fixed, only_if_full, scaled
+from support.harness.effort import fixed, scaled, skip_unless_full
 from support.strategies.table_systems import Alarm, Cell, Cells, Table, properties_of, system_of, tables
 from support.systems.small import at_most_one_thing, box, lease, nobody_notices, shop, two_claims
 
@@ -112,7 +112,8 @@ def test_timed_samples_agree_with_the_whole(table: Table, number: int) -> None:
     compare(table, number)
 
 
-@pytest.mark.parametrize("timed", [*only_if_full(pytest.param(False, id="untimed")), pytest.param(True, id="timed")])
+@skip_unless_full()
+@pytest.mark.parametrize("timed", [False, True], ids=["untimed", "timed"])
 @pytest.mark.usefixtures("only_jumps")
 def test_what_is_there_is_found(timed: bool) -> None:
     """A dozen kinds of random walks find 99 percent of what the reference engine refutes or witnesses.

@@ -5,7 +5,7 @@ from collections import Counter
 import pytest
 from hypothesis import HealthCheck, Phase, assume, note
 from hypothesis import strategies as st
-from support.harness.effort import for_drawn, minimum
+from support.harness.effort import for_drawn, minimum, only_if_full
 from support.kubernetes import builder
 
 from clusterproof import Bounds
@@ -21,6 +21,9 @@ pytestmark = pytest.mark.slow
 
 MAX_STATES = 5_000
 """The reference engine gets this many states. A cluster that has more does not count."""
+
+CLUSTERS = max([60, *only_if_full(200)])
+"""The full number of clusters. Each takes seconds, so an ordinary run draws less than the usual quarter of 200."""
 
 FAULTS = (
     *("crash-container", "stop-control-plane", "crash-node", "reboot-node", "partition-node"),
@@ -77,7 +80,7 @@ def test_the_plan_has_the_verdicts_of_the_reference_engine():
     """Both give one verdict and refute the same properties, but only a plan knows that a named fault did nothing."""
     seen = Counter()
 
-    @for_drawn(200, clusters(), phases=[Phase.generate], suppress_health_check=list(HealthCheck))
+    @for_drawn(CLUSTERS, clusters(), phases=[Phase.generate], suppress_health_check=list(HealthCheck))
     def agree(arguments):
         expected = unreduced(arguments)
         assume(expected.exhaustive)
@@ -92,5 +95,5 @@ def test_the_plan_has_the_verdicts_of_the_reference_engine():
 
     agree()
 
-    assert seen[Verdict.PROVED, Verdict.PROVED] >= minimum(30)
-    assert seen[Verdict.REFUTED, Verdict.REFUTED] >= minimum(30)
+    assert seen[Verdict.PROVED, Verdict.PROVED] >= minimum(CLUSTERS * 15 // 100)
+    assert seen[Verdict.REFUTED, Verdict.REFUTED] >= minimum(CLUSTERS * 15 // 100)

@@ -4,6 +4,7 @@ from pathlib import Path
 
 import pytest
 from support.harness.commands import Ran, run_command
+from support.harness.effort import pairs
 from support.kubernetes.builder import as_text, budget, thing, workload
 from unit.checker.repository.repositories import ARGO, URL, custom, flux, write
 
@@ -47,8 +48,7 @@ ASKED = {
 }
 
 
-@pytest.mark.parametrize("deployer", [application, remote])
-@pytest.mark.parametrize("how", ASKED)
+@pytest.mark.parametrize(("deployer", "how"), pairs([application, remote], ASKED))
 def test_a_flaw_in_the_second_cluster_fails(deployer, how: str) -> None:
     """Its twin passes in both, and so does the other cluster alone."""
     more, words = ASKED[how]

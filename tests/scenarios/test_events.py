@@ -276,7 +276,7 @@ def test_a_simulated_run_is_an_ordinary_trace():
     assert "1 passed" in pytest_output("pinned")
 
 
-def test_the_picture_of_the_readme_is_current(checkout):
+def test_the_picture_of_the_guide_is_current(checkout):
     """docs/pictures/rollout.svg is what the example draws; copy it from `--out` after a change."""
     docs = checkout.root / "docs"
     run_on("check --event rollout --out found", yaml.safe_load((docs / "examples/rollout/edge.yaml").read_text()))

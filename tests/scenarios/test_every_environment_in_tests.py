@@ -7,6 +7,7 @@ from pathlib import Path
 
 import pytest
 from support.harness.commands import run_command
+from support.harness.effort import pairs
 from support.kubernetes.builder import as_text, budget, node, thing, workload
 
 from clusterproof import testing
@@ -123,8 +124,13 @@ def test_a_test_of_one_environment_names_the_others() -> None:
     assert not caught
 
 
-@pytest.mark.parametrize("text", ["manifests: k8s\n", DECLARED["clusterproof.yaml"].replace("envs/", "k8s/envs/")])
-@pytest.mark.parametrize("question", ["events: [drain]", "drill: {events: [drain]}"])
+@pytest.mark.parametrize(
+    ("text", "question"),
+    pairs(
+        ["manifests: k8s\n", DECLARED["clusterproof.yaml"].replace("envs/", "k8s/envs/")],
+        ["events: [drain]", "drill: {events: [drain]}"],
+    ),
+)
 def test_a_check_file_has_tests_for_each_environment(pytester: pytest.Pytester, text: str, question: str) -> None:
     """The option selects one, and the mended twin passes."""
     (pytester.path / "a.clusterproof.yaml").write_text(text + question)

@@ -5,6 +5,7 @@ from typing import Any
 
 import pytest
 import yaml
+from support.harness.effort import only_if_full
 from support.kubernetes.builder import as_text, bare_pod, beside, budget, service, webhook, workload
 
 from clusterproof import Claims, Component, SpecError, always, choose, claim, eventually_always, require, testing, weak
@@ -261,7 +262,7 @@ def test_an_early_step_without_a_box_has_its_verb(remove, verb, tmp_path):
     assert f"mover {verb} b" in svg_text(trace_layout(trace))
 
 
-@pytest.mark.parametrize("search", [check, explore])
+@pytest.mark.parametrize("search", [check, *only_if_full(explore)])
 def test_a_wait_names_the_budget_that_refuses(search, tmp_path):
     """The budget of another pod is not named, although it allows nothing either."""
     other = bare_pod("db"), budget("db", minAvailable=1)

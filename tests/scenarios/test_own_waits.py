@@ -1,6 +1,7 @@
 """A user's processes in a cluster get the same tests as alone: for deadlocks, and for steps that may be late."""
 
 import pytest
+from support.harness.effort import pairs
 
 from clusterproof import Claims, Map, Timer, always, claim, label, process, require, state, weak
 from clusterproof.testing import Cluster, PropertyFailed, check, explore, system_from
@@ -115,8 +116,7 @@ def explored(system):
     return explore(system, seed=0, examples=5, database=None)
 
 
-@pytest.mark.parametrize("search", [check, explored])
-@pytest.mark.parametrize("question", QUESTIONS)
+@pytest.mark.parametrize(("question", "search"), pairs(QUESTIONS, [check, explored]))
 def test_a_circle_fails_under_every_question(beside_web, question, search):
     """The planner carries the finding, although no request names it."""
     options = {**QUESTIONS[question], "properties": [writes_in_time]}

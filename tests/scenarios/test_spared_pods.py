@@ -112,9 +112,7 @@ def assert_refuted(flawed, text="web"):
         check(flawed)
 
 
-@pytest.mark.parametrize(
-    "name", all_if_full(EXCUSED, always=["DaemonSet", "StatefulSet", "claim in a zone", "need", "quota"])
-)
+@pytest.mark.parametrize("name", all_if_full(EXCUSED, always=["DaemonSet", "StatefulSet", "claim in a zone", "quota"]))
 def test_an_excuse_hides_no_damage_on_the_other_workers(name):
     """A component that keeps killing the pods that are left is refuted, and one that only fences is not."""
     manifests, options = EXCUSED[name]

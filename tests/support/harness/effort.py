@@ -7,6 +7,7 @@ it. A test with many listed cases may also leave some of them to these two profi
 
 import os
 from collections.abc import Callable, Iterable
+from itertools import cycle, islice, product
 from math import ceil
 from typing import Any
 
@@ -41,6 +42,13 @@ def only_if_full(*cases: Any) -> tuple[Any, ...]:
 def all_if_full(cases: Iterable[Any], *, always: Iterable[Any]) -> list[Any]:
     """Return the cases that always run, and the rest of a table only if the run is full or thorough."""
     return list(dict.fromkeys((*always, *only_if_full(*cases))))
+
+
+def pairs(firsts: Iterable[Any], seconds: Iterable[Any]) -> list[Any]:
+    """Return pairs in which each value occurs, and all pairs only if the run is full or thorough."""
+    rows, columns = [*firsts], [*seconds]
+    diagonal = islice(zip(cycle(rows), cycle(columns)), max(len(rows), len(columns)))
+    return all_if_full(product(rows, columns), always=diagonal)
 
 
 def skip_unless_full() -> pytest.MarkDecorator:
