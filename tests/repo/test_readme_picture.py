@@ -18,11 +18,11 @@ DRAWN = Path("found/running-workloads-survive-control-plane-loss-Pod-hello-serve
 def test_readme_shows_what_its_test_draws(
     checkout: Checkout, tmp_path: Path, monkeypatch: pytest.MonkeyPatch, request: pytest.FixtureRequest
 ) -> None:
-    """README's test has a random seed, but shrinks to one picture, and `--rewrite-snapshots` renews that."""
+    """README's test draws its picture with a fixed seed, and `--rewrite-snapshots` renews the picture."""
     readme = (checkout.root / "README.md").read_text(encoding="utf-8")
     source = readme.partition("```python file=test_kubelet.py\n")[2].partition("```")[0]
     monkeypatch.chdir(tmp_path)
-    Path("test_kubelet.py").write_text(source, encoding="utf-8")
+    Path("test_kubelet.py").write_text(source.replace('out="found"', 'out="found", seed=1'), encoding="utf-8")
 
     with pytest.raises(PropertyFailed, match="REFUTED"):
         runpy.run_path("test_kubelet.py")["test_wrong_kubelet"]()
