@@ -28,7 +28,7 @@ KINDS = {
     "input as JSON": (r"\.json$", r'\A{"apiVersion"'),
 }
 """A pattern for the name and one for the content of each kind. The first kind that fits counts."""
-OF_PROGRAMS = ("manual", "interface", "graphs", "workflow.yml")
+OF_PROGRAMS = ("manual", "interface", "workflow.yml")
 """The entries of a release's folder that have only programs and their inputs."""
 
 
@@ -61,5 +61,5 @@ def stored(kind: str, listed: Iterable[str] = ()) -> list[str]:
 
 
 def lines_of(name: str) -> list[str]:
-    """Return the lines of a list, such as `0.10.0/interface/flags.txt`, without its comments."""
+    """Return the lines of a list, such as `0.11.0/interface/flags.txt`, without its comments."""
     return [line for line in (FOLDER / name).read_text(encoding="utf-8").splitlines() if not line.startswith("#")]

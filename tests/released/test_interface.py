@@ -1,6 +1,6 @@
 """The names, flags, settings, codes and keys that the manual of a release lists are still there.
 
-The lists in `interface/` were generated from that release. After 0.10.0, they have only what a release has added.
+The lists in `interface/` were generated from that release. After 0.11.0, they have only what a release has added.
 """
 
 import inspect
@@ -15,18 +15,8 @@ from released.stored import FOLDER, WITH_PROGRAMS, lines_of
 
 pytestmark = [pytest.mark.slow, pytest.mark.as_shipped]
 
-BROKEN = {("clusterproof.testing:assert_fixed", "sliced=")}
-"""The parameters that are gone. The changelog has the upgrade step for each."""
-GONE_FLAGS = {("explore", "--fail-on")}
-"""The same for the flags of commands."""
-UNLISTED = {"model"}
-"""The settings that are still accepted, but have no effect. The changelog names these, too."""
-GONE_CODES = {"unsearched-event"}
-"""The codes that no run gives any more, as the changelog says."""
-UPGRADE_STEPS = {"0.10.0-no-events": "--fault crash-container=1", "0.10.0-overlaps": "--set kubernetes_version=1.35"}
+UPGRADE_STEPS = {"0.11.0-overlaps": "--set kubernetes_version=1.35"}
 """What the changelog adds to a command of the lists of JSON keys."""
-GONE_KEYS = {"0.10.0-no-events": ("unrecovered", "diagnostics[]", "properties[].limits")}
-"""The beginnings of the keys with which that command warned of an event, which the default question now fails for."""
 
 
 def releases_with(name):
@@ -68,7 +58,7 @@ def test_each_name_takes_its_parameters(release):
         try:
             find(name)
             if words:
-                assert_takes(name, [each for each in words if (name, each) not in BROKEN])
+                assert_takes(name, words)
         except (AssertionError, AttributeError, ImportError, TypeError) as error:
             failures[name] = error
 
@@ -78,10 +68,7 @@ def test_each_name_takes_its_parameters(release):
 @pytest.mark.parametrize("release", releases_with("flags"))
 def test_each_command_lists_its_flags(release):
     """The help of a command has an entry for each."""
-    missing = {
-        command: missing_flags(command, *(each for each in flags if (command, each) not in GONE_FLAGS))
-        for command, flags in listed(release, "flags").items()
-    }
+    missing = {command: missing_flags(command, *flags) for command, flags in listed(release, "flags").items()}
 
     assert {command: flags for command, flags in missing.items() if flags} == {}
 
@@ -91,8 +78,6 @@ def test_each_flag_takes_its_choices(release):
     """The options before `--help` are parsed, and nothing runs."""
     for line in lines_of(f"{release}/interface/choices.txt"):
         command, flag, *choices = line.split()
-        if (command, flag) in GONE_FLAGS:
-            continue
         words = f"{command} {flag} {{}} --help"
 
         assert [each for each in choices if clusterproof(words.format(each)).code] == [], line
@@ -104,7 +89,7 @@ def test_each_fault_property_action_and_setting_is_listed(release):
     """`clusterproof list` begins a line with each."""
     known = re.findall(r"^  (\S+)", clusterproof("list").out, re.MULTILINE)
 
-    assert {name for names in listed(release, "listed").values() for name in names} - {*known} <= UNLISTED
+    assert {name for names in listed(release, "listed").values() for name in names} - {*known} == set()
 
 
 @pytest.mark.parametrize("release", releases_with("check-keys"))
@@ -121,9 +106,7 @@ def test_the_schema_has_each_key_of_check_files(release):
 @pytest.mark.parametrize("release", releases_with("codes"))
 def test_each_code_can_be_explained(release):
     """They are the codes of diagnostics, caveats and conclusions."""
-    codes = [each for each in listed(release, "codes") if each not in GONE_CODES]
-
-    assert clusterproof(" --explain ".join(["prove", *codes])).code == 0
+    assert clusterproof(" --explain ".join(["prove", *listed(release, "codes")])).code == 0
 
 
 @pytest.mark.parametrize("release", releases_with("action"))
@@ -147,8 +130,7 @@ def commands_with_keys():
             code, words = command.split(" ", 1)
             label = f"{release}-{name}"
             words = f"{words} {UPGRADE_STEPS.get(label, '')}"
-            kept = [each for each in " ".join(paths).split() if not each.startswith(GONE_KEYS.get(label, ()))]
-            yield pytest.param(release, words, int(code), kept, id=label)
+            yield pytest.param(release, words, int(code), " ".join(paths).split(), id=label)
 
 
 @pytest.mark.parametrize(("release", "words", "code", "paths"), [*commands_with_keys()])

@@ -24,17 +24,6 @@ PAGES = [
     for page in sorted((FOLDER / release / "manual").iterdir())
 ]
 ONLY_IF_FULL = {
-    "0.10.0/manual/examples-application",
-    "0.10.0/manual/examples-full-pool",
-    "0.10.0/manual/examples-hello-server",
-    "0.10.0/manual/examples-maintenance",
-    "0.10.0/manual/examples-overlap",
-    "0.10.0/manual/examples-rollout",
-    "0.10.0/manual/guides-check-an-operator",
-    "0.10.0/manual/guides-measure-downtime",
-    "0.10.0/manual/guides-model-your-controller",
-    "0.10.0/manual/guides-search-at-random",
-    "0.10.0/manual/guides-test-in-pytest",
     "0.11.0/manual/examples-application",
     "0.11.0/manual/examples-descheduler",
     "0.11.0/manual/examples-hello-server",
@@ -51,7 +40,6 @@ ONLY_IF_FULL = {
 FOUND_A_FLAW = re.compile(r"REFUTED|OUTAGE|PropertyFailed|Mismatch|AssertionError")
 """pytest also exits with 1 if a name or a parameter is gone."""
 UPGRADE_STEPS = {
-    "clusterproof drill --event drain --event worker-lost": "clusterproof drill shop --event drain --event worker-lost",
     "clusterproof explore --overlaps -f queue.yaml --out found": (
         "echo 'scope: {kubernetes_version: \"1.35\"}' >> queue.clusterproof.yaml && "
         "clusterproof explore --overlaps -f queue.yaml --set kubernetes_version=1.35 --out found"

@@ -1,5 +1,9 @@
-"""Each stored pinned test fails on its flaw, and passes once that is mended."""
+"""Each stored pinned test fails on its flaw, and passes once that is mended.
 
+A test of 0.10.0 or earlier first gets the upgrade step of 0.11.0, in its copy.
+"""
+
+import re
 import shutil
 from collections import Counter
 from pathlib import Path
@@ -7,7 +11,7 @@ from pathlib import Path
 import pytest
 from released.as_a_user import clusterproof, delete_lines, edit, skip_without
 from released.pytest_runs import ALL_PLUGINS, NO_PLUGIN, OUR_PLUGIN, outcomes_of
-from released.stored import RELEASES, stored
+from released.stored import RELEASES, WITH_PROGRAMS, stored
 from support.harness.effort import all_if_full, only_if_full
 
 pytestmark = [pytest.mark.slow, pytest.mark.as_shipped]
@@ -30,6 +34,8 @@ NUMBERS = {
 """The number of pinned tests of each release. Some files have several."""
 PLUGINS = {"0.1.0": ALL_PLUGINS, "0.2.0": NO_PLUGIN}
 RENDERED_BY = {"test_chart.py": "helm", "test_of_published.py": "helm", "test_kustomization.py": "kustomize"}
+DELETED_ARGUMENTS = re.compile(r'"model": "[\d.]+",|\b(simulated|whole_dump|similar_runs)=True,')
+"""The setting and the arguments that the changelog of 0.11.0 tells users to delete."""
 
 MENDED = "IS_MENDED = False", "IS_MENDED = True"
 ALLOWS_ONE = "minAvailable: 1", "maxUnavailable: 1"
@@ -127,8 +133,18 @@ def can_run(name):
     return program is None or shutil.which(program) is not None
 
 
+def take_the_upgrade_step(name):
+    """Change the copy of a test as the changelog says, unless the programs of its release keep working."""
+    release, _, path = name.partition("/")
+    if release not in WITH_PROGRAMS:
+        file = Path(path)
+        file.write_text(DELETED_ARGUMENTS.sub("", file.read_text(encoding="utf-8")), encoding="utf-8")
+
+
 def outcomes_in_the_copy(names, plugins=OUR_PLUGIN):
-    """Run some stored tests, and return the outcome of each."""
+    """Run some stored tests after their upgrade step, and return the outcome of each."""
+    for name in names:
+        take_the_upgrade_step(name)
     return outcomes_of(" ".join(each.partition("/")[2] for each in names), plugins)
 
 

@@ -3,6 +3,6 @@ kind: PodDisruptionBudget
 metadata:
   name: web
 spec:
-  maxUnavailable: 1
+  minAvailable: 2
   selector:
     matchLabels: {app: web}

@@ -1,3 +1,0 @@
-manifests: k8s/web.yaml
-scope: {deployment/web.replicas: 3}
-properties: [replicas-converge]
