@@ -76,7 +76,7 @@ def test_tables() -> None:
     seen = Seen()
     large = tables(timed=True).filter(lambda table: table.cells > 2 and len(table.rules) > 3)
 
-    @for_drawn(20, large, st.sampled_from(THREADS), st.sampled_from([64, 128]))
+    @for_drawn(20, large, st.sampled_from(THREADS), st.sampled_from([64, 96]))
     def each(table: Any, workers: int, bits: int) -> None:
         compare(system_of(table, properties_of(table)), workers, bits, seen)
 

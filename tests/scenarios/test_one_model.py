@@ -17,12 +17,33 @@ from support.kubernetes.builder import (
     workload,
 )
 
+from clusterproof.checker.request.errors import UsageError
 from clusterproof.models.kubernetes.api.topology import HOSTNAME
 from clusterproof.testing import PropertyFailed, system_from
 
 pytestmark = [pytest.mark.slow, pytest.mark.usefixtures("in_empty_folder")]
 
 QUESTIONS = ["--property replicas-converge", "--event container-crash"]
+LAMP = """
+from clusterproof import Component, System, always, claim, state
+
+@state
+class Lamp:
+    watts: int = 0
+
+switch = Component("switch")
+
+@always
+def stays_cool(s: Lamp):
+    yield claim(s.watts < 2, "it takes less than 2 watts")
+
+def system(model: int = 1):
+    @switch.action
+    def turn_on(s: Lamp):
+        s.watts = model
+
+    return System(initial=Lamp(), components=[switch], properties=[stays_cool])
+"""
 
 
 def converging(ran):
@@ -70,20 +91,40 @@ def write_blocker(home, **allowed):
 
 @pytest.mark.parametrize("drain", ["--event drain", *only_if_full("--drain worker-1")])
 def test_a_pinned_drain_follows_its_pod_to_another_node(drain):
-    """The test fails while the budget blocks any drain, and has no argument that only earlier releases needed."""
+    """The test fails while the budget blocks any drain."""
     write_blocker("worker-1", minAvailable=1)
-    run_on(f"check -f app.yaml --workers 2 {drain} --property drain-is-not-blocked --set model=0.9 --out found")
+    run_on(f"check -f app.yaml --workers 2 {drain} --property drain-is-not-blocked --out found")
     (trace,) = Path("found").glob("*.json")
     assert run_command("pin", str(trace), "tests").code == 0
     (file,) = Path("tests").glob("*.py")
     (test,) = (each for name, each in runpy.run_path(str(file)).items() if name.startswith("test_"))
 
-    assert not any(word in file.read_text() for word in ('"model"', "simulated", "whole_dump", "similar_runs"))
     write_blocker("worker-2", minAvailable=1)
     with pytest.raises(PropertyFailed, match=r"REFUTED drain-is-not-blocked \[Node/worker-2\]"):
         test()
     write_blocker("worker-2", maxUnavailable=1)
     test()
+
+
+def test_the_setting_model_is_refused():
+    """Only stored files may have it, so a command and a test get the error for any unknown setting."""
+    ran = run_on("check --set model=0.10", workload(replicas=1))
+
+    assert ran.code == 2
+    assert "there is no setting 'model'" in ran.err
+    with pytest.raises(UsageError, match="there is no setting 'model'"):
+        system_from(manifests=[workload(replicas=1)], settings={"model": "0.10"})
+
+
+@pytest.mark.parametrize("target", ["target: lamp.py:system\n", ""], ids=["written", "only typed"])
+def test_a_python_system_keeps_its_parameter_model(target):
+    """Its check file and its trace pass the value on, because the flaw needs it."""
+    Path("lamp.py").write_text(LAMP, encoding="utf-8")
+    Path("lamp.yaml").write_text(f"{target}scope: {{model: 2}}\n", encoding="utf-8")
+
+    assert run_command("check", "lamp.yaml", "--target", "lamp.py:system", "--out", "found").code == 1
+    (trace,) = Path("found").glob("*.json")
+    assert run_command("replay", str(trace), "--target", "lamp.py:system").code == 0
 
 
 def test_a_trace_without_its_manifests_is_told_as_recorded():

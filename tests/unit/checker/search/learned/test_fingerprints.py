@@ -4,7 +4,7 @@ import numpy as np
 import pytest
 from support.systems.small import done_is_done, shop
 
-from clusterproof import Bounds
+from clusterproof import Bounds, SpecError
 from clusterproof.checker.check import check_system
 from clusterproof.checker.results.verdict import Verdict
 from clusterproof.checker.search.engines.learned.search import fingerprints
@@ -15,14 +15,21 @@ from clusterproof.models import mini_cluster, two_phase_commit
 @pytest.mark.slow
 def test_the_chance_of_a_missed_state_is_told():
     """The reported chance of a missed state is that of as many bits as the table has of each state: 64, or 96."""
-    found = {
-        bits: check_system(mini_cluster.system(), engine="learned", fingerprint_bits=bits) for bits in (64, 96, 128)
-    }
+    found = {bits: check_system(mini_cluster.system(), engine="learned", fingerprint_bits=bits) for bits in (64, 96)}
 
     assert found[64].chance_missed == pytest.approx(61_944**2 / 2.0**65)
-    assert found[96].chance_missed == found[128].chance_missed == pytest.approx(61_944**2 / 2.0**97)
+    assert found[96].chance_missed == pytest.approx(61_944**2 / 2.0**97)
     assert {(one.states, one.transitions) for one in found.values()} == {(61_944, 374_144)}
     assert check_system(shop(done_is_done), engine="reference").chance_missed == 0
+
+
+@pytest.mark.parametrize(
+    ("options", "advice"), [({"fingerprint_bits": 128}, "write 64 or 96"), ({"orders": "merged"}, "write auto or all")]
+)
+def test_an_unknown_value_of_an_option_is_refused(options, advice):
+    """The error names the values that there are."""
+    with pytest.raises(SpecError, match=advice):
+        check_system(shop(done_is_done), **options)
 
 
 @pytest.mark.slow
