@@ -6,6 +6,7 @@ import pytest
 from released.answers import read_json
 from released.as_a_user import QUICK, clusterproof, edit, in_a_new_process, skip_without
 from released.stored import stored
+from support.harness.effort import all_if_full, every_fourth
 
 pytestmark = [pytest.mark.slow, pytest.mark.as_shipped]
 
@@ -95,7 +96,7 @@ def test_a_baseline_knows_its_findings(name, enter):
     assert bool(read_json("now.json")["findings"]) == bool(read_json(file)["findings"])
 
 
-@pytest.mark.parametrize("name", NEW_FINDINGS)
+@pytest.mark.parametrize("name", all_if_full(NEW_FINDINGS, always=every_fourth(NEW_FINDINGS)))
 def test_a_baseline_hides_no_new_finding(name, enter):
     """A further flaw or mistake fails."""
     assert exit_code(f"{COMMANDS[name]} {NEW_FINDINGS[name]} --baseline {enter(name)}") == 1

@@ -7,6 +7,7 @@ from released.answers import pods_of_services, rows, services
 from released.as_a_user import QUICK, clusterproof, drill, needs, skip_without
 from released.pytest_runs import outcomes_of
 from released.stored import stored
+from support.harness.effort import skip_unless_full
 
 pytestmark = [pytest.mark.slow, pytest.mark.as_shipped]
 
@@ -103,6 +104,7 @@ def test_a_chart_keeps_its_keys(enter):
     assert (ran.code, pods_of_services(ran)["web"], pods_of_services(ran)["shop/second"]) == (0, 3, 2)
 
 
+@skip_unless_full()
 def test_pytest_collects_a_check_file(enter):
     """The plugin keeps its options."""
     options = "--clusterproof-environment commands --clusterproof-run-commands --clusterproof-out=kept"

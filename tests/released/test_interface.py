@@ -12,11 +12,14 @@ import pytest
 from released.answers import paths_in
 from released.as_a_user import clusterproof, missing_flags, read_yaml
 from released.stored import FOLDER, WITH_PROGRAMS, lines_of
+from support.harness.effort import skip_unless_full
 
 pytestmark = [pytest.mark.slow, pytest.mark.as_shipped]
 
 UPGRADE_STEPS = {"0.11.0-overlaps": "--set kubernetes_version=1.35"}
 """What the changelog adds to a command of the lists of JSON keys."""
+ONLY_IF_FULL = {"0.11.0-capacity", "0.11.0-fixes", "0.11.0-overlaps"}
+"""The commands of those lists that take the longest."""
 
 
 def releases_with(name):
@@ -130,7 +133,8 @@ def commands_with_keys():
             code, words = command.split(" ", 1)
             label = f"{release}-{name}"
             words = f"{words} {UPGRADE_STEPS.get(label, '')}"
-            yield pytest.param(release, words, int(code), " ".join(paths).split(), id=label)
+            marks = [skip_unless_full()] if label in ONLY_IF_FULL else []
+            yield pytest.param(release, words, int(code), " ".join(paths).split(), id=label, marks=marks)
 
 
 @pytest.mark.parametrize(("release", "words", "code", "paths"), [*commands_with_keys()])

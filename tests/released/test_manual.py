@@ -23,20 +23,14 @@ PAGES = [
     for release in WITH_PROGRAMS
     for page in sorted((FOLDER / release / "manual").iterdir())
 ]
-ONLY_IF_FULL = {
-    "0.11.0/manual/examples-application",
-    "0.11.0/manual/examples-descheduler",
-    "0.11.0/manual/examples-hello-server",
-    "0.11.0/manual/examples-maintenance",
-    "0.11.0/manual/guides-check-pull-requests",
-    "0.11.0/manual/guides-model-your-controller",
-    "0.11.0/manual/guides-search-at-random",
-    "0.11.0/manual/guides-test-in-pytest",
-    "0.11.0/manual/readme",
-    "0.11.0/manual/reference-verdicts",
-    "0.11.0/manual/tutorials-check-your-manifests",
-}
-"""The costly pages whose kinds of programs an ordinary run also meets on another page, or in another module."""
+ALWAYS_FOLLOWED = (
+    "0.11.0/manual/examples-drain",
+    "0.11.0/manual/guides-check-a-repository",
+    "0.11.0/manual/guides-read-a-counterexample",
+    "0.11.0/manual/guides-validate-logs",
+    "0.11.0/manual/reference-language",
+)
+"""Each command starts a process, so an ordinary run takes only cheap pages with different kinds of programs."""
 FOUND_A_FLAW = re.compile(r"REFUTED|OUTAGE|PropertyFailed|Mismatch|AssertionError")
 """pytest also exits with 1 if a name or a parameter is gone."""
 UPGRADE_STEPS = {
@@ -51,7 +45,7 @@ UPGRADE_STEPS = {
 """The commands that the changelog tells users to change, with what they run instead."""
 
 
-@pytest.mark.parametrize("page", all_if_full(PAGES, always=(each for each in PAGES if each not in ONLY_IF_FULL)))
+@pytest.mark.parametrize("page", all_if_full(PAGES, always=ALWAYS_FOLLOWED))
 def test_the_commands_of_a_page_keep_their_exit_codes(page, enter, tmp_path):
     """A reader follows the page from top to bottom, in an empty folder."""
     files, desk = Path(enter(page)), tmp_path / "desk"

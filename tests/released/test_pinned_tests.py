@@ -109,17 +109,8 @@ MENDS = {
     "0.11.0/tests/pinned/test_replicas_converge_deployment_crowd.py": [(edit, "manifests/many.yaml", "450m", "300m")],
 }
 """The edits that mend a test, or those of a folder that have no entry of their own."""
-ALWAYS_MENDED = (
-    "0.2.0.dev1/pinned/test_replicas_converge_deployment_picky.py",
-    "0.2.0/pinned/test_paid_once.py",
-    "0.5.0/tests/pinned/test_environment.py",
-    "0.5.0/tests/pinned/test_chart.py",
-    "0.7.0/tests/pinned",
-    "0.10.0/tests/pinned",
-    "0.10.0/placements/drain-in-zones",
-    "0.11.0/tests/pinned",
-)
-"""A mended test searches to the end, so an ordinary run takes only some for each kind of input."""
+ALWAYS_MENDED = ("0.2.0/pinned/test_paid_once.py", "0.10.0/placements/drain-in-zones")
+"""A mended test searches to the end, so an ordinary run takes only one of a program and one of a cluster."""
 
 
 def pinned_in(name):
@@ -180,11 +171,14 @@ def test_the_pinned_tests_pass_once_mended(name, enter):
 @pytest.mark.parametrize(
     ("release", "traces"),
     [
-        ("0.1.0", "traces/*.json"),
-        ("0.6.0", "traces/dump/trace.json"),
-        ("0.7.0", "traces/scenario/trace.json"),
         ("0.10.0", "placements/drain-*/trace.json"),
-        *only_if_full(("0.9.0", "traces/both/trace.json"), ("0.10.0", "placements/[!d]*/trace.json")),
+        *only_if_full(
+            ("0.1.0", "traces/*.json"),
+            ("0.6.0", "traces/dump/trace.json"),
+            ("0.7.0", "traces/scenario/trace.json"),
+            ("0.9.0", "traces/both/trace.json"),
+            ("0.10.0", "placements/[!d]*/trace.json"),
+        ),
     ],
 )
 def test_a_stored_trace_can_be_pinned_again(release, traces, enter):

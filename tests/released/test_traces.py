@@ -9,6 +9,7 @@ import pytest
 from released.answers import read_json
 from released.as_a_user import clusterproof, in_a_new_process, skip_without
 from released.stored import lines_of, stored
+from support.harness.effort import all_if_full, every_fourth
 
 from clusterproof.testing import replay
 
@@ -93,7 +94,7 @@ def test_each_trace_is_listed_once():
     assert sorted([*REPLAYS, *OF_TESTS, *ONLY_RECORDED]) == stored("trace")
 
 
-@pytest.mark.parametrize("name", REPLAYS)
+@pytest.mark.parametrize("name", all_if_full(REPLAYS, always=every_fourth(REPLAYS)))
 def test_a_listed_trace_replays(name, put_back):
     """Its steps break its claim in today's model."""
     words = f"replay {put_back(name)} {REPLAYS[name]}"
