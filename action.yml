@@ -153,8 +153,6 @@ runs:
             if [ -z "$fail_on" ]; then
               ARGS=prove  # a named folder would fail for its specifications, unless it has a check file
               if [ -e clusterproof.yaml ] || [ -e clusterproof.yml ]; then ARGS="prove -f ."; fi
-              echo "::warning::Without args, the action proves recovery, and no longer fails for an outage after a fault." \
-                "To fail for those, set fail-on: outages. Otherwise, set args: prove."
             fi
           fi
         fi
