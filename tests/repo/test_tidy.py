@@ -3,9 +3,11 @@
 import ast
 import re
 from collections.abc import Iterator
+from functools import cache
 from pathlib import Path
 
 import pytest
+from attrs import frozen
 from support.harness.checkout import Checkout, inner_statements, parse
 
 FILE_LINES_MAX = 500
@@ -15,7 +17,8 @@ CENTRAL_TYPES = ("Answer", "Fix", "Manifests", "Outcome", "Property", "Ref", "Sy
 RELEASED_ALIASES = {("checker/logs/validation.py", "Answer")}
 
 # Only absolute paths count. The alternatives prevent this line from matching itself.
-ONE_MACHINE_ONLY = re.compile(r"(?<![\w.])/(?:work|root|home|Users)/[\w.]")
+# A pattern that begins with a fixed character is found much faster than one that begins with a look behind.
+ONE_MACHINE_ONLY = re.compile(r"/(?<![\w.]/)(?:work|root|home|Users)/[\w.]")
 
 Function = ast.FunctionDef | ast.AsyncFunctionDef
 Documented = Function | ast.ClassDef
@@ -38,10 +41,46 @@ def public(tree: ast.Module) -> Iterator[Documented]:
             pending += node.body + node.orelse
         if not isinstance(node, Documented) or node.name.startswith("_"):
             continue
-        if not any(ast.unparse(each).endswith(("overload", ".setter", "override")) for each in node.decorator_list):
+        names = (ast.unparse(each) for each in node.decorator_list if not isinstance(each, ast.Call))
+        if not any(each.endswith(("overload", ".setter", "override")) for each in names):
             yield node
         if isinstance(node, ast.ClassDef):
             pending += node.body
+
+
+@frozen
+class Definition:
+    """A function or a class, without its code."""
+
+    name: str
+    line: int
+    length: int
+    docstring: str
+
+    @classmethod
+    def of(cls, node: Documented) -> Definition:
+        """Return the definition of a node."""
+        return cls(node.name, node.lineno, (node.end_lineno or 0) - node.lineno + 1, ast.get_docstring(node) or "")
+
+
+@frozen
+class Outline:
+    """What the rules need of a Python file."""
+
+    docstring: str
+    functions: tuple[Definition, ...]
+    public: tuple[Definition, ...]
+
+
+@cache
+def outline(path: Path) -> Outline:
+    """Return the outline of a file. Several tests need it, and parsing takes time."""
+    tree = parse(path)
+    return Outline(
+        docstring=ast.get_docstring(tree) or "",
+        functions=tuple(map(Definition.of, functions(tree))),
+        public=tuple(map(Definition.of, public(tree))),
+    )
 
 
 def is_one_sentence(text: str) -> bool:
@@ -67,9 +106,9 @@ def test_files_are_short(checkout: Checkout) -> None:
 def test_functions_fit_a_screen(checkout: Checkout) -> None:
     """No function is longer than 70 lines."""
     lengths = {
-        f"{checkout.show(path)}:{node.lineno} {node.name}": (node.end_lineno or 0) - node.lineno + 1
+        f"{checkout.show(path)}:{each.line} {each.name}": each.length
         for path in checkout.python_files()
-        for node in functions(parse(path))
+        for each in outline(path).functions
     }
 
     assert {name: length for name, length in lengths.items() if length > FUNCTION_LINES_MAX} == {}
@@ -107,7 +146,8 @@ def test_no_path_of_one_machine(checkout: Checkout) -> None:
     offenders = [
         f"{checkout.show(path)}:{number}: {line.strip()}"
         for path in checkout.text_files()
-        for number, line in enumerate(path.read_text(encoding="utf-8").splitlines(), 1)
+        if ONE_MACHINE_ONLY.search(text := path.read_text(encoding="utf-8"))
+        for number, line in enumerate(text.splitlines(), 1)
         if ONE_MACHINE_ONLY.search(line)
     ]
 
@@ -133,7 +173,7 @@ def test_machine_paths_are_recognised(pieces: list[str], found: bool) -> None:
 @pytest.mark.slow
 def test_modules_say_what_they_are_for(checkout: Checkout) -> None:
     """Every Python file begins with a docstring that has content."""
-    said = {checkout.show(path): ast.get_docstring(parse(path)) or "" for path in checkout.python_files()}
+    said = {checkout.show(path): outline(path).docstring for path in checkout.python_files()}
 
     assert [path for path, text in said.items() if text.rstrip(".") in {"", "TODO", "FIXME"}] == []
 
@@ -142,10 +182,10 @@ def test_modules_say_what_they_are_for(checkout: Checkout) -> None:
 def test_public_names_are_documented(checkout: Checkout) -> None:
     """Every public function, class and method of the package has a docstring."""
     bare = [
-        f"{checkout.show(path)}:{node.lineno} {node.name}"
+        f"{checkout.show(path)}:{each.line} {each.name}"
         for path in checkout.modules().values()
-        for node in public(parse(path))
-        if not ast.get_docstring(node)
+        for each in outline(path).public
+        if not each.docstring
     ]
 
     assert bare == []
@@ -155,11 +195,11 @@ def test_public_names_are_documented(checkout: Checkout) -> None:
 def test_tests_state_their_claim(checkout: Checkout) -> None:
     """Every test has a docstring whose first paragraph is one sentence."""
     silent = [
-        f"{checkout.show(path)}:{node.lineno} {node.name}"
+        f"{checkout.show(path)}:{each.line} {each.name}"
         for path in checkout.python_files()
         if is_test_file(path)
-        for node in functions(parse(path))
-        if node.name.startswith("test_") and not is_one_sentence(ast.get_docstring(node) or "")
+        for each in outline(path).functions
+        if each.name.startswith("test_") and not is_one_sentence(each.docstring)
     ]
 
     assert silent == []

@@ -18,10 +18,11 @@ MAY_PROVE = {
 }
 
 
-def files_with(checkout, is_wanted):
-    """Return the files of the checker that have such a node."""
+def files_with(checkout, word, is_wanted):
+    """Return the files of the checker that have such a node. word: one without which a file has none."""
     paths = (path for path in checkout.modules().values() if checkout.show(path).startswith("checker/"))
-    return {checkout.show(path) for path in paths if any(map(is_wanted, ast.walk(parse(path))))}
+    likely = (path for path in paths if word in path.read_text(encoding="utf-8"))
+    return {checkout.show(path) for path in likely if any(map(is_wanted, ast.walk(parse(path))))}
 
 
 @pytest.mark.parametrize(
@@ -43,7 +44,7 @@ def test_no_field_holds_a_verdict(checkout):
         fields = (each for each in node.body if isinstance(each, ast.AnnAssign))
         return any(ast.unparse(each.annotation) in ("Verdict", "Verdict | None") for each in fields)
 
-    found = files_with(checkout, lambda node: isinstance(node, ast.ClassDef) and has_field(node))
+    found = files_with(checkout, "Verdict", lambda node: isinstance(node, ast.ClassDef) and has_field(node))
 
     # A row of the screen shows the most serious of several verdicts.
     assert found == {"checker/reports/terminal/property_answers.py"}
@@ -56,4 +57,4 @@ def test_only_searches_prove(checkout):
     def proves(node):
         return isinstance(node, ast.Attribute) and ast.unparse(node) in ("Kind.PROOF", "Kind.WITNESS")
 
-    assert files_with(checkout, proves) == MAY_PROVE
+    assert files_with(checkout, "Kind", proves) == MAY_PROVE
