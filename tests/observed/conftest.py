@@ -1,8 +1,11 @@
 """A real API server, and a whole cluster, for the tests of this folder."""
 
+import os
 import secrets
 from collections.abc import Iterator
 from contextlib import closing
+from pathlib import Path
+from subprocess import CompletedProcess
 
 import pytest
 from observed.client import Client
@@ -11,6 +14,9 @@ from observed.installation import Installation
 from observed.judge.canary import Canary
 from observed.judge.cluster import PROGRAMS, running_cluster
 from observed.judge.events import Judge
+
+from clusterproof.checker.k8s.reading.live import Kubectl
+from clusterproof.models.operators.confirming.real_server import ADMIN
 
 
 def _need_programs(*further: str) -> None:
@@ -32,6 +38,26 @@ def api_server(tmp_path_factory: pytest.TempPathFactory) -> Iterator[ControlPlan
     finally:
         control_plane.session.close()
         control_plane.stop()
+
+
+@pytest.fixture(scope="module")
+def remembered_lists(api_server: ControlPlane) -> Iterator[None]:
+    """Run each kubectl command of `--live` once as the administrator, for a file whose objects do not change.
+
+    One reading takes about fifty of them. Those of the guest always run, because tests change its rights.
+    """
+    run, answers = Kubectl._run, {}
+
+    def run_once(kubectl: Kubectl, *words: str, stderr: int | None) -> CompletedProcess[bytes]:
+        config = Path(os.environ["KUBECONFIG"]).read_text()
+        key = config, kubectl.context, words
+        if key not in answers or api_server.tokens[ADMIN] not in config:
+            answers[key] = run(kubectl, *words, stderr=stderr)
+        return answers[key]
+
+    with pytest.MonkeyPatch.context() as patch:
+        patch.setattr(Kubectl, "_run", run_once)
+        yield
 
 
 @pytest.fixture(scope="module")
