@@ -1,6 +1,7 @@
 """Random runs find the violations of liveness that a complete check finds, on random programs with locks."""
 
 import random
+from functools import cache
 from typing import Any
 
 import pytest
@@ -82,11 +83,17 @@ def refuted(result: CheckResult) -> set[tuple[str, str]]:
     return {one.key for one in result.properties if one.verdict is Verdict.REFUTED}
 
 
+@cache
+def violations(seed: int) -> set[tuple[str, str]]:
+    """Return all violations of a program, which several runs are compared with."""
+    return refuted(check_system(random_system(seed), audit=False))
+
+
 def found_and_known(chosen: list[int]) -> tuple[int, int]:
     """Return the numbers of violations that random runs find, and that exist. Assert that they find no others."""
     found = known = 0
     for seed in chosen:
-        whole = refuted(check_system(random_system(seed), audit=False))
+        whole = violations(seed)
         sample = refuted(explore_system(random_system(seed), seed=seed))
         assert sample <= whole
         found += len(sample)

@@ -40,7 +40,7 @@ spec:
   minAvailable: {{ .Values.needed }}
   selector: {matchLabels: {app: "{{ .Release.Name }}-db"}}
 """
-ONE_EVENT = ("--event=upgrade", "--cores=1")
+ONE_EVENT = ("--event=upgrade", "--cores=1", "--try-fixes=off")
 
 
 def init(files, *words):
@@ -72,7 +72,7 @@ def answers_around_init(files):
     """Return the exit code of `prove`, and whether it names an unread part, before and after `init`, and its screen."""
 
     def answer():
-        ran = run_command("prove", "--try-fixes=off", *ONE_EVENT)
+        ran = run_command("prove", *ONE_EVENT)
         return ran.code, "not read" in ran.said
 
     write(files)
