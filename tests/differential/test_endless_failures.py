@@ -55,7 +55,7 @@ def unintended(cluster: Sequence[str], events: Sequence[str], folder: Path) -> l
     return [f"{one.results.event}: {one}" for one in failures if not any(each.excuses(one) for each in INTENDED)]
 
 
-@pytest.mark.parametrize("seed", all_if_full(seeds(75, *JUST_STARTED), always=[*range(8), *JUST_STARTED]))
+@pytest.mark.parametrize("seed", all_if_full(seeds(75, *JUST_STARTED), always=[*range(4), *JUST_STARTED]))
 def test_a_drawn_cluster_does_not_pass(seed, tmp_path):
     """The relation holds for a cluster with any features, in any state."""
     asked = crossed_from(Random(seed)).asked
@@ -67,7 +67,7 @@ def test_a_drawn_cluster_does_not_pass(seed, tmp_path):
 
 
 @shared_folders.CASES.needed
-@pytest.mark.parametrize("name", all_if_full(CASES, always=sorted(CASES)[4::12]) or ["none"])
+@pytest.mark.parametrize("name", all_if_full(CASES, always=sorted(CASES)[4::24]) or ["none"])
 def test_a_dump_among_the_cases_does_not_pass(name, tmp_path):
     """The relation holds for a dump, whichever command and event it was written for."""
     found = unintended(CASES[name], EVENTS_OF_CASES, tmp_path)

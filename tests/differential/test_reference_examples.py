@@ -63,7 +63,7 @@ def both_results(text: str, folder: Path) -> Iterator[Results]:
     return (Results(drill, check, event) for event in events)
 
 
-@pytest.mark.parametrize("code", all_if_full(MANIFESTS, always=[*sorted(MANIFESTS)[::12], *DIFFERING[::3]]))
+@pytest.mark.parametrize("code", all_if_full(MANIFESTS, always=[*sorted(MANIFESTS)[::24], *DIFFERING[::3]]))
 def test_the_commands_agree(code: str, tmp_path: Path) -> None:
     """Both fail or both pass, with the same codes, and `check` reports the mistakes and warnings of the drill."""
     shown = set()

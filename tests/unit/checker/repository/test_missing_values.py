@@ -6,6 +6,7 @@ import shlex
 from pathlib import Path
 
 import pytest
+from support.harness.effort import all_if_full
 from unit.checker.repository.repositories import HELM, OWN, argo, chart, custom, needs_helm, read, write
 
 from clusterproof.checker.cli import main
@@ -59,23 +60,28 @@ def test_a_value_of_a_subchart_has_its_full_key(files):
     assert missing.missing_values == ("shop.db.host",)
 
 
+LAYOUTS = {
+    "root": needing("."),
+    "subfolder": needing("charts/shop"),
+    "environment": {**needing("charts/shop"), "charts/shop/values-prod.yaml": "web: {replicas: 2}"},
+    "several": {
+        **needing("charts/shop"),
+        **chart("charts/a", "a"),
+        "charts/a/values.schema.json": '{"maxProperties": 1}',
+    },
+    "Application": {**needing("charts/shop"), "apps/shop.yaml": argo("shop", "charts/shop")},
+    "beside": {**needing("charts/shop"), "charts/shop/app.yaml": argo("shop", "charts/shop")},
+    "self-managed": {**needing("charts/shop"), "charts/shop/templates/app.yaml": argo("shop", "charts/shop")},
+    "HelmRelease": {**needing("charts/shop"), "apps/shop.yaml": RELEASE},
+}
+
+
 @pytest.mark.parametrize(
-    "files",
-    [
-        needing("."),
-        needing("charts/shop"),
-        {**needing("charts/shop"), "charts/shop/values-prod.yaml": "web: {replicas: 2}"},
-        {**needing("charts/shop"), **chart("charts/a", "a"), "charts/a/values.schema.json": '{"maxProperties": 1}'},
-        {**needing("charts/shop"), "apps/shop.yaml": argo("shop", "charts/shop")},
-        {**needing("charts/shop"), "charts/shop/app.yaml": argo("shop", "charts/shop")},
-        {**needing("charts/shop"), "charts/shop/templates/app.yaml": argo("shop", "charts/shop")},
-        {**needing("charts/shop"), "apps/shop.yaml": RELEASE},
-    ],
-    ids=["root", "subfolder", "environment", "several", "Application", "beside", "self-managed", "HelmRelease"],
+    "layout", all_if_full(LAYOUTS, always=["root", "environment", "several", "Application", "HelmRelease"])
 )
-def test_the_advised_command_checks_the_chart(files, capsys):
+def test_the_advised_command_checks_the_chart(layout, capsys):
     """It works from the folder of the first command, and keeps the values files that the chart had."""
-    missing = read(files).omitted[0]
+    missing = read(LAYOUTS[layout]).omitted[0]
     write({"FILE": "db: {host: db}"})
     command = re.search(r"`clusterproof (.*?)`", missing.advice)[1]
 

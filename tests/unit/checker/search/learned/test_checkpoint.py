@@ -13,7 +13,7 @@ import attrs
 import numpy as np
 import pytest
 from support.harness.cuts import cutting_early
-from support.harness.effort import scaled
+from support.harness.effort import pairs, scaled
 from support.harness.resuming import Death, dying, facts
 from support.strategies.hotel_properties import marks_stay, never_closes, opens_again, the_marked_hold
 from support.strategies.symmetric_systems import Recipe, symmetric_system
@@ -84,11 +84,10 @@ def in_pieces() -> Iterator[None]:
         yield
 
 
-@pytest.mark.parametrize("name", SYSTEMS)
-@pytest.mark.parametrize("direct", [False, True], ids=["whole", "in-pieces"])
-def test_a_resumed_search_is_the_same(name: str, direct: bool, tmp_path: Path, request: pytest.FixtureRequest) -> None:
+@pytest.mark.parametrize(("way", "name"), pairs(["in-pieces", "whole"], SYSTEMS))
+def test_a_resumed_search_is_the_same(name: str, way: str, tmp_path: Path, request: pytest.FixtureRequest) -> None:
     """A search that resumes from the checkpoint of any level has the same counts, verdicts and traces."""
-    if direct:
+    if way == "in-pieces":
         request.getfixturevalue("in_pieces")
     last = 9 if name == "error" else 40
     whole = checked(SYSTEMS[name](), last)
@@ -208,8 +207,8 @@ def test_no_flipped_bit_changes_an_answer(file: str, directory: Path) -> None:
     depth = 3 if file == ENDED_FILE else 40  # a finished search is read at the same depth
     expected = facts(checked(SYSTEMS["shop"](), depth))
     whole = (directory / file).read_bytes()
-    refused = 0
-    for place in range(0, len(whole), max(len(whole) // 60, 1)):
+    flips, refused = scaled(60), 0
+    for place in range(0, len(whole), max(len(whole) // flips, 1)):
         (directory / file).write_bytes(whole[:place] + bytes([whole[place] ^ 1 << place % 8]) + whole[place + 1 :])
         try:
             found = facts(checked(SYSTEMS["shop"](), depth, **options))
@@ -218,7 +217,7 @@ def test_no_flipped_bit_changes_an_answer(file: str, directory: Path) -> None:
         else:
             assert found == expected, place
 
-    assert refused > 20
+    assert refused > flips / 3
 
 
 @pytest.mark.parametrize(
