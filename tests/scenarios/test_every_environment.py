@@ -6,6 +6,7 @@ from pathlib import Path
 from xml.etree import ElementTree as ET
 
 import pytest
+from scenarios.inner_pytest import run_pytest
 from support.harness.commands import Ran, run_command
 from support.kubernetes.builder import as_text, budget, node, thing, workload
 
@@ -202,8 +203,8 @@ def test_pytest_covers_them_too(pytester: pytest.Pytester) -> None:
     """The tests of the first environment keep their names."""
     write(FLAWED, str(pytester.path))
     words = "-p", "no:cacheprovider", "-v", "-k", "after- and not worker-lost"
-    ran = pytester.runpytest_subprocess(*words)
+    ran = run_pytest(pytester, *words)
 
     ran.stdout.fnmatch_lines(["clusterproof.yaml::after-* PASSED*", "clusterproof.yaml::staging::after-* FAILED*"])
-    assert pytester.runpytest_subprocess(*words, "--clusterproof-environment=prod").ret == 0
-    assert pytester.runpytest_subprocess("clusterproof.yaml::staging", *words).parseoutcomes()["failed"] == 1
+    assert run_pytest(pytester, *words, "--clusterproof-environment=prod").ret == 0
+    assert run_pytest(pytester, "clusterproof.yaml::staging", *words).parseoutcomes()["failed"] == 1

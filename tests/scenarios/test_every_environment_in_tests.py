@@ -6,6 +6,7 @@ import warnings
 from pathlib import Path
 
 import pytest
+from scenarios.inner_pytest import run_pytest
 from support.harness.commands import run_command
 from support.harness.effort import pairs
 from support.kubernetes.builder import as_text, budget, node, thing, workload
@@ -24,7 +25,8 @@ EMPTY = {"envs/staging/web.yaml": as_text(thing("ConfigMap", "a"))}
 DECLARED = {"clusterproof.yaml": "environments: {prod: {sources: [envs/prod]}, staging: {sources: [envs/staging]}}\n"}
 IN_STAGING = "in the environment staging"
 
-declared_or_guessed = pytest.mark.parametrize("own", [DECLARED, {}], ids=["declared", "guessed"])
+OWN_FILES = {"guessed": {}, "declared": DECLARED}
+declared_or_guessed = pytest.mark.parametrize("own", OWN_FILES.values(), ids=OWN_FILES)
 QUESTIONS = {
     "check": lambda **more: check(system_from(manifests="k8s", events="drain", **more)),
     "explore": lambda **more: explore(system_from(manifests="k8s", events="drain", **more), examples=2, database=None),
@@ -39,10 +41,10 @@ def write(*parts: dict[str, str], folder: Path = Path("k8s")) -> None:
         (folder / name).write_text(text)
 
 
-@declared_or_guessed
-@pytest.mark.parametrize("question", QUESTIONS)
-def test_a_flaw_in_a_further_environment_fails_a_test(own: dict[str, str], question: str) -> None:
+@pytest.mark.parametrize(("question", "kind"), pairs(QUESTIONS, OWN_FILES))
+def test_a_flaw_in_a_further_environment_fails_a_test(question: str, kind: str) -> None:
     """The mended twin passes, and so does a test that selects the other environment."""
+    own = OWN_FILES[kind]
     write(own)
     QUESTIONS[question]()
 
@@ -135,13 +137,13 @@ def test_a_check_file_has_tests_for_each_environment(pytester: pytest.Pytester, 
     """The option selects one, and the mended twin passes."""
     (pytester.path / "a.clusterproof.yaml").write_text(text + question)
     write(folder=pytester.path / "k8s")
-    assert pytester.runpytest_subprocess("-p", "no:cacheprovider").ret == 0
+    assert run_pytest(pytester, "-p", "no:cacheprovider").ret == 0
 
     write(FLAW, folder=pytester.path / "k8s")
-    pytester.runpytest_subprocess("-p", "no:cacheprovider", "-v").stdout.fnmatch_lines(
+    run_pytest(pytester, "-p", "no:cacheprovider", "-v").stdout.fnmatch_lines(
         ["a.clusterproof.yaml::staging::* FAILED*"]
     )
-    codes = [pytester.runpytest_subprocess(f"--clusterproof-environment={each}").ret for each in ("prod", "staging")]
+    codes = [run_pytest(pytester, f"--clusterproof-environment={each}").ret for each in ("prod", "staging")]
     assert codes == [0, 1]
 
 
@@ -149,7 +151,7 @@ def test_a_check_file_only_names_what_a_further_guess_lacks(pytester: pytest.Pyt
     """Its other workloads are still checked."""
     (pytester.path / "a.clusterproof.yaml").write_text("manifests: k8s\nevents: [drain]\ndrill: {events: [drain]}")
     write(INVALID, folder=pytester.path / "k8s")
-    ran = pytester.runpytest_subprocess("-p", "no:cacheprovider", "-v")
+    ran = run_pytest(pytester, "-p", "no:cacheprovider", "-v")
 
     assert ran.ret == 0
     ran.stdout.fnmatch_lines(["*::staging::*cart* SKIPPED*", "*::staging::after-*web* PASSED*"])

@@ -1,17 +1,13 @@
 """The pytest plugin from end to end: it collects check files, judges them, and reports what is wrong."""
 
 import shlex
-import subprocess
-import sys
-from contextlib import redirect_stdout
-from io import StringIO
 from xml.etree import ElementTree as ET
 
 import pytest
+from scenarios.inner_pytest import run_pytest as run
+from support.harness.commands import run_command
 from support.harness.effort import only_if_full
 from support.kubernetes.check_files import CHECK_FILE, DEPLOYMENT, break_it, lay_out
-
-import clusterproof.checker.pytest_plugin.check_files  # noqa: F401  (pytester would unload it after the first test)
 
 pytestmark = pytest.mark.slow
 
@@ -35,13 +31,6 @@ def _in_a_project(pytester: pytest.Pytester, monkeypatch: pytest.MonkeyPatch) ->
 def run_apart(pytester: pytest.Pytester, *words: str) -> pytest.RunResult:
     """Run pytest as users do, in a separate process."""
     return pytester.runpytest_subprocess(*words, timeout=120)
-
-
-def run(pytester: pytest.Pytester, *words: str) -> pytest.RunResult:
-    """Run pytest in this process, which has loaded the model already. Pytester's own way would unload modules."""
-    with redirect_stdout(StringIO()) as screen:
-        code = pytest.main([f"--rootdir={pytester.path}", *words])
-    return pytest.RunResult(code, screen.getvalue().splitlines(), [], duration=0)
 
 
 def test_an_item_per_workload(pytester: pytest.Pytester) -> None:
@@ -141,10 +130,9 @@ def test_the_replay_line_can_be_pasted(pytester: pytest.Pytester) -> None:
     for words in ((), ("--clusterproof-out", "traces"), ("-p", "no:cacheprovider")):
         done = run(pytester, *words)
         line = next(line for line in done.outlines if line.startswith("  replay    clusterproof "))
-        command = [sys.executable, "-m", *shlex.split(line.removeprefix("  replay    "))]
-        replayed = subprocess.run(command, cwd=pytester.path, capture_output=True, text=True, timeout=60, check=False)
+        replayed = run_command(*shlex.split(line.removeprefix("  replay    clusterproof ")))
 
-        assert "REFUTED replicas-converge" in " ".join(replayed.stdout.split()), replayed.stderr
+        assert "REFUTED replicas-converge" in replayed.screen, replayed.err
     assert (pytester.path / "traces" / "web.clusterproof.yaml").is_dir()
 
 

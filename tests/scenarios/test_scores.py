@@ -37,12 +37,12 @@ scope: {scheduler: %s}
 DRAINED = "actions: [{drain: kind-worker}]\n"
 
 
-def check(scheduler: str, spec: str, further: str = "") -> Ran:
+def check(scheduler: str, spec: str, further: str = "", *options: str) -> Ran:
     """Check two replicas with this spec, behind a Service."""
     Path("web.yaml").write_text("\n---\n".join((deployment(2, spec=spec), service())))
     Path("kind.yaml").write_text(KIND)
     Path("check.yaml").write_text(CHECK % scheduler + further)
-    return run_command("check", "check.yaml", "-v", "--json", "run.json")
+    return run_command("check", "check.yaml", "-v", "--json", "run.json", *options)
 
 
 @pytest.mark.parametrize("spec", [APART, SPREAD, ""], ids=["preferred anti-affinity", "ScheduleAnyway", "as it comes"])
@@ -79,7 +79,7 @@ def test_replicas_that_prefer_company() -> None:
 @pytest.mark.parametrize("scheduler", ["highest-score", "any-feasible-node"])
 def test_scores_do_not_help_where_one_node_is_left(scheduler: str) -> None:
     """If a drain leaves only one node, both replicas may be lost with it, with and without scores."""
-    ran = check(scheduler, APART, DRAINED)
+    ran = check(scheduler, APART, DRAINED, "--try-fixes=off")
     (found,) = ran.data["properties"]
 
     assert (ran.code, found["verdict"]) == (1, "REFUTED")

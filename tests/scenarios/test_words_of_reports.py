@@ -53,6 +53,7 @@ def kills(cluster, node, pod):
 
 
 @pytest.mark.slow
+@pytest.mark.usefixtures("first_finding_only")
 def test_a_killed_pod_is_stopped() -> None:
     """Its container has run, so the page does not say that it has not started."""
     hello = system_from("hello-server", properties=["running-workloads-survive-control-plane-loss"])
