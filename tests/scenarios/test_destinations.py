@@ -116,10 +116,13 @@ def test_a_further_stage_has_destinations_too() -> None:
     assert "there is no environment 'dev@ap'" in proved({}, "--environment=dev@ap").err
 
 
-@pytest.mark.parametrize("command", ["prove", "drill"])
-@pytest.mark.parametrize(("old", "new"), [(regions(), FLAW), (STAGES, FLAWED_STAGES)], ids=["clusters", "stages"])
-def test_a_change_of_the_last_cluster_is_checked(command: str, old: dict[str, str], new: dict[str, str]) -> None:
+LAST_CHANGED = {"clusters": (regions(), FLAW), "stages": (STAGES, FLAWED_STAGES)}
+
+
+@pytest.mark.parametrize(("layout", "command"), pairs(LAST_CHANGED, ["drill", "prove"]))
+def test_a_change_of_the_last_cluster_is_checked(layout: str, command: str) -> None:
     """No other cluster is touched."""
+    old, new = LAST_CHANGED[layout]
     write({f"{folder}/{name}": text for folder in ("old", "new") for name, text in (ORIGIN | old).items()})
     words = (command, "new", "--from=old", "--event=drain", "--cores=1")
     assert run_command(*words).code == 0

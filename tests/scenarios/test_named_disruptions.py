@@ -6,6 +6,7 @@ from pathlib import Path
 
 import pytest
 from support.harness.commands import run_command, run_on
+from support.harness.effort import only_if_full
 from support.kubernetes import builder
 from support.kubernetes.builder import apart, bare_pod, budget, node, requests, service, spread, workload
 from support.kubernetes.tight_clusters import pods_of
@@ -285,7 +286,7 @@ def test_a_service_is_proved_from_the_placement_of_the_dump(words, homes, code):
     [
         "--event drain",
         "--set upgrades=1",
-        "--event container-crash --set upgrades=1",
+        *only_if_full("--event container-crash --set upgrades=1"),
         "--event rollout --set upgrades=1",
     ],
 )

@@ -170,7 +170,7 @@ ASKED: dict[str, tuple[Objects, Objects, str, str]] = {
 
 
 @pytest.mark.slow
-@pytest.mark.parametrize("name", ASKED)
+@pytest.mark.parametrize("name", all_if_full(ASKED, always=["moved", "misspelt", "Recreate", "no pods"]))
 def test_a_question_of_the_drill_is_a_warning(name: str) -> None:
     """It stands once, names what is lost, reaches the comment, and counts for --strict unless it is accepted."""
     old, new, code, lost = ASKED[name]

@@ -125,8 +125,7 @@ def test_a_circle_fails_under_every_question(beside_web, question, search):
     search(beside_web(threads(is_ordered=True), **options))
 
 
-@pytest.mark.parametrize("search", [check, explored])
-@pytest.mark.parametrize("own", [spinners, peers])
+@pytest.mark.parametrize(("own", "search"), pairs([spinners, peers], [check, explored]))
 def test_spins_and_messages_hang_in_a_cluster(beside_web, own, search):
     """No controller of the cluster can assign the fields for which they wait."""
     options = {"events": ["rollout"], "properties": [writes_in_time]}

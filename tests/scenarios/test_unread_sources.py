@@ -1,15 +1,18 @@
 """`--from` beside a source that was not read: `prove` and `drill` fail only if the change may affect it."""
 
+from collections.abc import Sequence
 from pathlib import Path
 
 import pytest
 from support.harness.commands import Ran, run_command
+from support.harness.effort import only_if_full
 from support.kubernetes.builder import as_text, thing
 from unit.checker.repository.repositories import ARGO, URL, chart, custom, needs_helm, workload, write
 
 pytestmark = [pytest.mark.slow, needs_helm, pytest.mark.usefixtures("in_empty_folder")]
 
 Files = dict[str, str | None]
+Words = tuple[str, ...]
 
 WEB = workload("web", 2)
 NEW_IMAGE = WEB.replace("main:1", "main:2")
@@ -78,25 +81,31 @@ CHANGES: dict[str, tuple[Files, Files, int]] = {
 }
 
 
-def both(files: Files, edits: Files, earlier: str = "old") -> list[Ran]:
-    """Run both commands on a change. An edit that is None deletes its file."""
+PROVE, DRILL = ("prove", "--event=rollout"), ("drill", "--fail-on=breakage", "--event=change")
+ALWAYS_DRILLED = ("another source", "its template", "a further environment is unread", "and is touched, too")
+"""Both commands find the affected sources with the same code, so only a full run drills the other changes."""
+
+
+def answers(files: Files, edits: Files, earlier: str = "old", commands: Sequence[Words] = (PROVE, DRILL)) -> list[Ran]:
+    """Run some commands on a change. An edit that is None deletes its file."""
     for side, own in (("old", files), ("new", files | edits)):
         write({f"{side}/{name}": text for name, text in own.items() if text is not None})
-    commands = (("prove", "--event=rollout"), ("drill", "--fail-on=breakage", "--event=change"))
     return [run_command(*each, "-f", "new", "--from", earlier, "--cores=1", "--news=news.json") for each in commands]
 
 
-@pytest.mark.parametrize(("files", "edits", "code"), CHANGES.values(), ids=CHANGES)
-def test_only_a_change_that_may_affect_it_has_no_answer(files: Files, edits: Files, code: int) -> None:
+@pytest.mark.parametrize("change", CHANGES)
+def test_only_a_change_that_may_affect_it_has_no_answer(change: str) -> None:
     """Then one error names the files, and says how to proceed."""
-    for ran in both(files, edits):
+    files, edits, code = CHANGES[change]
+    commands = (PROVE, DRILL) if change in ALWAYS_DRILLED else (PROVE, *only_if_full(DRILL))
+    for ran in answers(files, edits, commands=commands):
         assert (ran.code, ran.screen.count("To proceed")) == (code, bool(code)), ran.said
         assert not code or all(name in ran.screen for name in edits)
 
 
 def test_without_an_unread_source_a_loose_file_is_only_named() -> None:
     """The comment names it, too."""
-    for ran in both({"k8s/web.yaml": WEB}, {"env/a.yaml": "a: 1", "mkdocs.yml": "a: 1"}):
+    for ran in answers({"k8s/web.yaml": WEB}, {"env/a.yaml": "a: 1", "mkdocs.yml": "a: 1"}):
         assert (ran.code, "env/a.yaml" in ran.screen, "mkdocs" in ran.screen) == (0, True, False)
     assert "env/a.yaml" in run_command("comment", "--check=news.json").out
 
@@ -105,4 +114,4 @@ def test_an_earlier_file_excuses_no_source() -> None:
     """It does not show whether that source has changed."""
     Path("old.yaml").write_text(WEB)
 
-    assert all(ran.code for ran in both(DECLARED, {}, "old.yaml"))
+    assert all(ran.code for ran in answers(DECLARED, {}, "old.yaml"))

@@ -5,7 +5,7 @@ from pathlib import Path
 
 import pytest
 from support.harness.commands import run_on
-from support.harness.effort import only_if_full
+from support.harness.effort import all_if_full, only_if_full
 from support.kubernetes.builder import apart, app, budget, pause, quota
 
 from clusterproof.checker.render.drawing.shapes import Label
@@ -33,7 +33,7 @@ FLAWS = {
 }
 
 
-@pytest.mark.parametrize("name", FLAWS)
+@pytest.mark.parametrize("name", all_if_full(FLAWS, always=["frozen-one-down", "frozen-stateful-set", "frozen-drain"]))
 def test_the_cause_is_told_and_its_fix_is_proved(name: str, snapshot: Callable[[str, str], None]) -> None:
     """Each flaw has a fix, and the picture has a lane for the endpoints."""
     command, objects, code = FLAWS[name]

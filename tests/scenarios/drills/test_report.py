@@ -4,6 +4,7 @@ import json
 import re
 
 import pytest
+from support.harness.effort import only_if_full
 from support.kubernetes.builder import (
     RECREATE,
     app,
@@ -27,7 +28,7 @@ TINY = {"resources": {"limits": {"memory": "512"}}}
 
 
 @pytest.mark.slow
-@pytest.mark.parametrize("folders", [0, 12])
+@pytest.mark.parametrize("folders", [*only_if_full(0), 12])
 def test_the_default_report_fits_one_screen(folders: int) -> None:
     """Long names, long paths, and many findings and warnings of every sort give at most 40 lines of 100 columns."""
     objects = []
