@@ -6,7 +6,7 @@ from pathlib import Path
 
 import pytest
 from support.harness.commands import run_on
-from support.harness.effort import all_if_full
+from support.harness.effort import all_if_full, every_fourth
 from support.harness.shared_folders import CHARTS
 from support.kubernetes.builder import as_text, env, thing, workload
 
@@ -60,7 +60,7 @@ def conclusions_from(text: str) -> list[str]:
     return [*map(repr, found)]
 
 
-@pytest.mark.parametrize("name", INPUTS)
+@pytest.mark.parametrize("name", all_if_full(INPUTS, always=[*IN_EVERY_RUN, *every_fourth(INPUTS)]))
 def test_a_mask_changes_no_guess(name: str) -> None:
     """All dependencies, facts and mistakes stay."""
     plain, masked = versions_of(INPUTS[name])

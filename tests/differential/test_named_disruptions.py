@@ -22,7 +22,7 @@ pytestmark = pytest.mark.slow
 MAX_STATES = 5_000
 """The reference engine gets this many states. A cluster that has more does not count."""
 
-CLUSTERS = max([60, *only_if_full(200)])
+CLUSTERS = max([40, *only_if_full(200)])
 """The full number of clusters. Each takes seconds, so an ordinary run draws less than the usual quarter of 200."""
 
 FAULTS = (

@@ -5,6 +5,7 @@ import inspect
 from pathlib import Path
 
 import pytest
+from support.harness.effort import all_if_full
 
 from clusterproof.checker.check import check_system
 from clusterproof.checker.results.verdict import Verdict
@@ -25,7 +26,7 @@ BUGS = {
 """For each example: a piece of its source, what the bug has instead, and the property that it breaks."""
 
 
-@pytest.mark.parametrize("name", BUGS)
+@pytest.mark.parametrize("name", all_if_full(BUGS, always=sorted(BUGS.keys() - {"paxos"})))
 def test_the_classic_bug_is_refuted(name: str, tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> None:
     """A copy of an example with its classic bug is REFUTED without further arguments."""
     right, wrong, broken = BUGS[name]

@@ -78,7 +78,7 @@ IN_CLUSTERS = {
 @pytest.mark.slow
 @pytest.mark.parametrize(
     "name",
-    all_if_full(IN_CLUSTERS, always=["a spread does not miss a deleted pod", "the pods of a StatefulSet are equal"]),
+    all_if_full(IN_CLUSTERS, always=["the pods of a StatefulSet are equal"]),
 )
 def test_a_mistake_loses_a_rest_of_a_cluster(name: str, monkeypatch: pytest.MonkeyPatch) -> None:
     """The comparison passes on the input, and fails once the mistake is planted."""

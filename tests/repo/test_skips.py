@@ -12,6 +12,7 @@ import pytest
 from _pytest.terminal import TerminalReporter
 from support.harness import shared_folders
 from support.harness.checkout import Checkout
+from support.harness.effort import only_if_full
 from support.harness.skips import report_skips
 
 A_FILE_OF = {
@@ -111,8 +112,11 @@ def test_a_chosen_folder_replaces_that_of_the_tables(summary, tmp_path: Path) ->
 @pytest.mark.slow
 @pytest.mark.parametrize(
     ("words", "named"),
-    [(["tests"], ALL), (["tests", "-n", "2"], ALL), (["test_example.py"], [])],
-    ids=["one process", "xdist", "an example of the manual"],
+    [
+        pytest.param(["tests"], ALL, id="one process"),
+        *only_if_full(pytest.param(["tests", "-n", "2"], ALL, id="xdist")),
+        pytest.param(["test_example.py"], [], id="an example of the manual"),
+    ],
 )
 def test_a_lone_checkout_names_them_above_the_closing_line(checkout: Checkout, tmp_path: Path, words, named) -> None:
     """A run of the suite names each folder once, and a run of a user's file in the checkout names none."""

@@ -9,6 +9,7 @@ from pathlib import Path
 import pytest
 from support.harness.browser import PageOpener, press_keys, settled, text_of
 from support.harness.commands import Ran, run_command
+from support.harness.effort import all_if_full
 from support.harness.page_layout import is_in_view, misfits
 from support.harness.pages import data_of
 from support.kubernetes.builder import as_text, budget, service, workload
@@ -111,7 +112,7 @@ def page_of(tmp_path_factory: pytest.TempPathFactory) -> PageWriter:
     return written
 
 
-@pytest.mark.parametrize("kind", [*COMMANDS, "pytest"])
+@pytest.mark.parametrize("kind", all_if_full([*COMMANDS, "pytest"], always=["prove", "drill"]))
 def test_a_page_takes_keys(kind: str, open_page: PageOpener, page_of: PageWriter) -> None:
     """Tab leads through the page and through its window of steps, and the field of a large map takes text."""
     page = open_page(page_of(kind)[0])
@@ -130,7 +131,7 @@ def pasted(line: str, *more: str) -> Ran:
     return last
 
 
-@pytest.mark.parametrize("kind", [*COMMANDS, *WITH_OPTIONS])
+@pytest.mark.parametrize("kind", all_if_full([*COMMANDS, *WITH_OPTIONS], always=[*COMMANDS, "strict", "random-seed"]))
 def test_the_commands_of_a_page_repeat_it(kind: str, page_of: PageWriter, monkeypatch: pytest.MonkeyPatch) -> None:
     """The command at the top writes the same page with the same exit code, and that of a story prints its steps."""
     file, code = page_of(kind)

@@ -7,6 +7,7 @@ from typing import TYPE_CHECKING, Any
 import attrs
 import pytest
 from support.harness.browser import PageOpener
+from support.harness.effort import only_if_full
 from support.kubernetes.builder import as_text, service, workload
 
 from clusterproof.checker.cli import main
@@ -212,7 +213,7 @@ def test_text_fits_in_the_svg_of_a_trace(font: str, open_page: PageOpener) -> No
     assert overflowing_in({name: svg_text(each) for name, each in layouts().items()}, font, open_page) == []
 
 
-@pytest.mark.parametrize("font", [FONT, SUBSTITUTE])
+@pytest.mark.parametrize("font", [*only_if_full(FONT), SUBSTITUTE])
 def test_text_fits_where_graphviz_draws_a_trace(font: str, open_page: PageOpener) -> None:
     """The places are fixed, so they leave room for the font that Graphviz finds."""
     sources = {name: layout_dot(each).source.replace(FONT, f'"{font}"') for name, each in layouts().items()}

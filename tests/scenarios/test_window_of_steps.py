@@ -7,6 +7,7 @@ from typing import TYPE_CHECKING
 import pytest
 from support.harness.browser import PageOpener, settled
 from support.harness.commands import run_command
+from support.harness.effort import all_if_full, only_if_full
 from support.harness.page_layout import has_focus, is_in_view, misfits, resize, step_shown
 from support.kubernetes.builder import as_text, budget, service, workload
 
@@ -64,7 +65,7 @@ def opened(page: Page) -> Page:
     return page
 
 
-@pytest.mark.parametrize("kind", COMMANDS)
+@pytest.mark.parametrize("kind", all_if_full(COMMANDS, always=["prove"]))
 def test_a_report_fits_its_window(open_page: PageOpener, reports: dict[str, Path], kind: str) -> None:
     """Neither the page nor its window of steps scrolls sideways or breaks a word, also at the last step."""
     page, widths = open_page(reports[kind]), (820, 800, 390)
@@ -121,7 +122,7 @@ def test_the_services_stay_in_view(open_page: PageOpener, reports: dict[str, Pat
     assert is_in_view(page.locator("dialog .strip:has-text('Services') .really").first)
 
 
-@pytest.mark.parametrize("kind", ["relay", "drill"])
+@pytest.mark.parametrize("kind", ["relay", *only_if_full("drill")])
 def test_closing_leaves_no_entry_in_the_history(open_page: PageOpener, reports: dict[str, Path], kind: str) -> None:
     """After the window is closed in each of three ways, the focus is back, and one "back" leaves the page."""
     page = open_page(reports[kind])

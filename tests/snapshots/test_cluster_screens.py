@@ -4,6 +4,7 @@ import re
 
 import pytest
 from support.harness.commands import run_on
+from support.harness.effort import only_if_full
 from support.kubernetes.builder import (
     budget,
     disk,
@@ -58,7 +59,7 @@ def test_what_users_read(name, snapshot):
     snapshot(name, text)
 
 
-@pytest.mark.parametrize(("others", "rows"), [(7, 8), (8, 1)])
+@pytest.mark.parametrize(("others", "rows"), [(7, 8), *only_if_full((8, 1))])
 def test_one_flaw_fits_a_screen(others, rows):
     """With up to eight workloads the table is whole, and beyond that it has the failing row."""
     broker, *around = BROKER
